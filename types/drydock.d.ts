@@ -127,7 +127,7 @@ export interface Clock {
 }
 
 export interface SandboxStorage {
-  /** Returns a sandbox file. */
+  /** Returns a backup of this sandbox, without the learner's history, progress and results. */
   save: (options?: TransferOptions) => Promise<Blob>;
   /** Saves the state at an earlier etcd revision and cluster time, without volumes. */
   saveAt: (moment: { revision: number; time: number }) => Promise<Blob>;
@@ -143,7 +143,7 @@ export interface TransferOptions {
 }
 
 export interface OpenOptions extends TransferOptions {
-  /** Whether to merge the file's lesson progress. Default: true. */
+  /** Whether the file is the learner's own work, and any lesson progress in it is merged. Default: true. */
   progress?: boolean;
 }
 

@@ -3,6 +3,7 @@
 import type { Page } from '@playwright/test';
 import { exposeAnnouncements } from './announcements.ts';
 import { patiently as expect, ok, seriousProblems } from './drydock.ts';
+import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
 
 // on a phone the nodes are hollow, so the sandbox starts quickly
@@ -36,7 +37,7 @@ async function save(page: Page): Promise<string> {
   await button(page, /^Sandbox: /).click();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
-    button(page, /^Save to a file: /)
+    button(page, /^Back up to a file: /)
       .first()
       .click(),
   ]);
@@ -49,7 +50,7 @@ async function offer(page: Page, file: string): Promise<void> {
   await page.getByLabel('Sandbox to open').setInputFiles(file);
 }
 
-test('a paper ends when its time ran out, and a file takes it and its result to another browser', async ({
+test('a paper ends when its time ran out, and files take it and an earlier release’s result to another browser', async ({
   page,
   browser,
 }) => {
@@ -92,6 +93,7 @@ test('a paper ends when its time ran out, and a file takes it and its result to 
   await expect(page.getByText('has data.mode slow, not fast')).toBeVisible();
   expect((await why(page)).stderr).not.toContain('exam');
   const marked = await save(page);
+  await addLearnerData(page, marked);
 
   await andLoad(page, button(page, 'Back to my sandbox').click());
   await page.evaluate(() => location.assign('#exams'));

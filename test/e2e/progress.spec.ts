@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from '@playwright/test';
 import { choose, patiently as expect, ok, seriousProblems, waitFor } from './drydock.ts';
+import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
 import { goToHash, lessonIsReady } from './lessons.ts';
 import { withoutLinux } from './options.ts';
@@ -38,7 +39,7 @@ async function answer(page: Page, ...choices: RegExp[]): Promise<void> {
 async function save(page: Page, item: 'Sandboxes' | 'Back up everything'): Promise<string> {
   const downloading = page.waitForEvent('download');
   await choose(page, 'Menu', item);
-  if (item === 'Sandboxes') await button(page, /^Save to a file/).click();
+  if (item === 'Sandboxes') await button(page, /^Back up to a file/).click();
   const download = await downloading;
   const path = test.info().outputPath(`${Date.now()}-${download.suggestedFilename()}`);
   await download.saveAs(path);
@@ -51,10 +52,13 @@ async function offer(page: Page, path: string): Promise<void> {
   await page.getByLabel('Sandbox to open').setInputFiles(path);
 }
 
-test("a sandbox file's progress is added only on request, and never changes a first answer", async ({ browser }) => {
+test("an earlier sandbox file's progress is added only on request, and never changes a first answer", async ({
+  browser,
+}) => {
   const classmate = await computer(browser, quiz);
   await answer(classmate, wrong, right);
   const file = await save(classmate, 'Sandboxes');
+  await addLearnerData(classmate, file);
   await classmate.close();
 
   const page = await computer(browser);
@@ -70,6 +74,26 @@ test("a sandbox file's progress is added only on request, and never changes a fi
   await reloadWith(page, 'Open cluster');
   const { answers, firstAnswers, otherAnswers } = await progress(page);
   expect([answers, firstAnswers, otherAnswers].map(Object.values)).toEqual([[1], [], [[0]]]);
+  await page.close();
+});
+
+test("a sandbox's backup continues its lesson only as the learner's own work", async ({ browser }) => {
+  const classmate = await computer(browser, quiz);
+  await answer(classmate, right);
+  const file = await save(classmate, 'Sandboxes');
+  await classmate.close();
+
+  const page = await computer(browser);
+  await offer(page, file);
+  await reloadWith(page, 'Open cluster');
+  await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
+  expect(await progress(page)).toBeNull();
+
+  await offer(page, file);
+  await page.getByLabel('Continue its lesson').check();
+  await reloadWith(page, 'Open cluster');
+  await lessonIsReady(page);
+  await expect(page.getByRole('radio', { checked: true })).toHaveCount(0);
   await page.close();
 });
 
@@ -138,7 +162,7 @@ test('on full storage, progress reaches the class, a backup and the next load', 
   await button(page, 'Start in a new cluster').click();
   const exam = page.getByRole('region', { name: 'Exam', exact: true });
   await expect(exam.getByRole('alert')).toContainText('localStorage');
-  await expect(exam.getByRole('button', { name: /^Save to a file/ })).toBeInViewport({ ratio: 1 });
+  await expect(exam.getByRole('button', { name: /^Back up to a file/ })).toBeInViewport({ ratio: 1 });
   await expect(exam).not.toContainText(/disk space|Browser storage:/);
   await page.evaluate(() => localStorage.removeItem('e2e-filler'));
   await expect(banner).toBeHidden();

@@ -8,6 +8,7 @@ import { packSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file
 import type { SandboxRecipe } from '../../src/cluster/storage/sandbox-file/sandbox-recipe.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { choose, patiently as expect, openSandbox, seriousProblems, shareLink, waitFor } from './drydock.ts';
+import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
 
 test.setTimeout(300_000);
@@ -123,9 +124,10 @@ test('a file asks about its progress and, when space is short, what to delete', 
   await prints(page, 'get configmaps', 'root-ca');
   await pass('theirs');
   await showList(page);
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, /^Save to a file/).click()]);
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, /^Back up to a file/).click()]);
   const file = info.outputPath('homework.sandbox');
   await download.saveAs(file);
+  await addLearnerData(page, file);
   await pass('mine');
   await button(page, /^Duplicate/).click();
   await expect(titles(page)).toHaveCount(2);
@@ -171,7 +173,10 @@ test('an idle sandbox that lost its entry is listed again, and is saved on full 
 
   const session = await page.context().newCDPSession(page);
   await session.send('Storage.overrideQuotaForOrigin', { origin: new URL(page.url()).origin, quotaSize: 1 });
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save to a file: Week 3').click()]);
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    button(page, 'Back up to a file: Week 3').click(),
+  ]);
   const file = info.outputPath('saved.sandbox');
   await download.saveAs(file);
   expect(gunzipSync(readFileSync(file)).toString()).toContain('configmaps/default/homework');

@@ -59,7 +59,7 @@ test('a saved sandbox keeps its data, and a damaged one changes nothing', async 
   await choose(first, 'Menu', 'Sandboxes');
   // No sync here: saving has to flush the page cache.
   await ok(first, `exec db -- sh -c 'echo new > /pvc/note; echo node > /host/note'`);
-  const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Save to a file').click()]);
+  const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Back up to a file').click()]);
   await expect(first.getByRole('dialog')).toContainText(/Saved [\d.]+ [kM]B/);
   expect(download.suggestedFilename()).toMatch(/^my-sandbox-[\d-]+\.sandbox$/);
   const file = info.outputPath('saved.sandbox');

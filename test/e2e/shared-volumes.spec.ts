@@ -40,7 +40,7 @@ test('a shared volume is seen by two nodes, after a reload and in another browse
   await prints(first, 'exec a -- cat /data/log', 'a\nb\n');
   await ok(first, `exec a -- sh -c 'echo c >> /data/log'`);
   await choose(first, 'Menu', 'Sandboxes');
-  const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Save to a file').click()]);
+  const [download] = await Promise.all([first.waitForEvent('download'), button(first, 'Back up to a file').click()]);
   const file = info.outputPath('shared.sandbox');
   await download.saveAs(file);
   await first.close();

@@ -48,7 +48,7 @@ test('a saved sandbox opens with its objects and files', async () => {
     };
   });
   await page.click('Sandbox: ');
-  await page.click('Save to a file');
+  await page.click('Back up to a file');
   await expect.poll(() => page.evaluate(() => 'savedFile' in window)).toBe(true);
   const bytes = await page.evaluate(async () => [
     ...new Uint8Array(await Reflect.get(window, 'savedFile').arrayBuffer()),

@@ -181,7 +181,7 @@ describe('the page', () => {
     await expect.element(screen.getByText(/Browser storage: .* used/)).toBeVisible();
     await expect.element(screen.getByText(/has not granted persistent storage/)).toBeVisible();
     await navigator.locks.request(lockNameOf(currentSandbox.id), async () => {
-      await screen.getByRole('button', { name: `Save to a file: ${currentSandbox.title}` }).click();
+      await screen.getByRole('button', { name: `Back up to a file: ${currentSandbox.title}` }).click();
       await expect.element(screen.getByText(/is open in another tab: close that tab first/)).toBeVisible();
     });
     expect(await seriousProblems()).toEqual([]);

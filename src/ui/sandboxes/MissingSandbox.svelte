@@ -23,8 +23,7 @@
         <p>
           The sandbox in this URL is stored in another browser, or was deleted. Its owner can send it with <em>
             Share this cluster
-          </em>
-          or <em>Save to a file</em>.
+          </em>.
         </p>
       {:else}
         <p>There is no preset named <code translate="no">{missingSandbox}</code>. The presets are:</p>

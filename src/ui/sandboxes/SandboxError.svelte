@@ -19,12 +19,12 @@
     {#if error.isLocalStorage}
       <p>
         Sandboxes, progress and other pages on this host share it. Delete a sandbox that you no longer need, then try
-        again. You can save it to a file first.
+        again. You can back it up to a file first.
       </p>
     {:else}
       <p>
-        Delete a sandbox that you no longer need, or free some disk space, then try again. You can save a sandbox to a
-        file first.
+        Delete a sandbox that you no longer need, or free some disk space, then try again. You can back it up to a file
+        first.
       </p>
     {/if}
     <SandboxList {operation} rows={sandboxes.all} cleanup showQuota={!error.isLocalStorage} />

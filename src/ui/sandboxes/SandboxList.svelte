@@ -2,7 +2,6 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside } from '../../cluster/storage/index.ts';
-  import { storedResults } from '../../cluster/storage/learner/exam-results.ts';
   import {
     adoptAsOwn,
     currentSandbox,
@@ -12,7 +11,6 @@
   } from '../../cluster/storage/sandboxes/list.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
-  import { counted } from '../common/counted.ts';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';
   import { pageNow } from '../state/page-time.ts';
@@ -83,7 +81,7 @@
         return `Created “${copy.title}”.`;
       }),
     save: () =>
-      operation.run(`Saving “${title}”…`, async () => {
+      operation.run(`Backing up “${title}”…`, async () => {
         const file = await operation.transfer((options) => exportSandbox(id, options), files.flush());
         if (isCurrent(sandbox) && files.storageFailed)
           operation.warnings.push(
@@ -91,9 +89,7 @@
           );
         const name = fileNameOf(title, pageNow());
         download(name, file);
-        const results = storedResults().length;
-        const included = results > 0 ? ` It includes your ${counted(results, 'exam result')}, with the solutions.` : '';
-        return `Saved ${formatSize(file.size)} as ${name}.${included}`;
+        return `Saved ${formatSize(file.size)} as ${name}. It is for you: it includes deleted Secrets and the trash. For others, choose “Share this cluster”.`;
       }),
     adopt: () =>
       operation.run('Saving…', async () => {

@@ -190,7 +190,7 @@
         {#if !isLesson}{@render action('Rename', 'pencil', () => (prompt = 'Rename'))}{/if}
         {@render action('Duplicate', 'copy', actions.duplicate)}
       {/if}
-      {@render action('Save to a file', 'save', actions.save)}
+      {@render action('Back up to a file', 'save', actions.save)}
       <!-- Deleting the current sandbox reloads the page, which would drop what is being opened. -->
       {#if !(cleanup && isCurrent)}{@render action('Delete', 'trash', () => (prompt = 'Delete'))}{/if}
     </div>

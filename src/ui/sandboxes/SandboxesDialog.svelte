@@ -85,18 +85,17 @@
     </p>
   {/if}
   <details>
-    <summary>Saved files include Secrets and may include private keys</summary>
+    <summary>A sandbox's backup is for you: it has deleted Secrets and may have private keys</summary>
     <p>
-      <strong>Included:</strong> all objects and their history, your files and their trash, lesson progress, imported
-      lessons, exam results, an unfinished paper, PersistentVolumes, snapshots, built and imported images, and the node
-      files that survive a restart. Those include <code translate="no">/root</code> and
-      <code translate="no">/etc/kubernetes</code>, where a kubeadm cluster keeps its CA keys and admin kubeconfig. The
-      file is not encrypted.
+      <strong>Included:</strong> all objects and their history, your files and their trash, the sandbox's lesson or exam
+      paper, PersistentVolumes, snapshots, built and imported images, and the node files that survive a restart. Those
+      include <code translate="no">/root</code> and <code translate="no">/etc/kubernetes</code>, where a kubeadm cluster
+      keeps its CA keys and admin kubeconfig. The file is not encrypted. For others, choose <em>Share this cluster</em>.
     </p>
     <p>
-      <strong>Not included:</strong> container file systems, emptyDir volumes, logs, <code translate="no">/tmp</code> on nodes,
-      files and PersistentVolumes on Docker nodes, faults and breakpoints. Only a backup has your other sandboxes, all assignment
-      programs, preferences and class membership.
+      <strong>Not included:</strong> container file systems, emptyDir volumes, logs, <code translate="no">/tmp</code> on
+      nodes, files and PersistentVolumes on Docker nodes, faults and breakpoints. Only <em>Back up everything</em> has your
+      command history, lesson progress, exam results, other sandboxes, preferences and class membership.
     </p>
   </details>
   {#if storage}<ExternalEtcd {storage} {operation} />{/if}

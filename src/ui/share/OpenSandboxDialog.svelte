@@ -20,7 +20,19 @@
   const { files, layout } = useFeatures();
   const operation = new Operation();
   // svelte-ignore state_referenced_locally
-  const { file, origin, source, settings, hasExam, note, sentences, manifests, omissions, title: suggested } = offer;
+  const {
+    file,
+    origin,
+    source,
+    settings,
+    hasExam,
+    hasLesson,
+    note,
+    sentences,
+    manifests,
+    omissions,
+    title: suggested,
+  } = offer;
   const newProgress = countNewProgress(settings);
   const importedLessons = lessonsIn(settings).length;
   let title = $state(suggested);
@@ -55,7 +67,7 @@
         sandboxes.all.find((each) => each.id === createdId) ??
         (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
-      if (newProgress > 0 && !withProgress) closeLessonIn(id);
+      if ((newProgress > 0 || hasLesson) && !withProgress) closeLessonIn(id);
       try {
         if (withResults) await examResultsData.merge(Object.fromEntries(resultsInFile(settings)), () => undefined);
         if (withLessons || withProgress) await mergeProgress(settings, id, { lessonsOnly: !withProgress });
@@ -129,10 +141,11 @@
         />
       </label>
     {/if}
-    {#if newProgress > 0 || hasExam}
+    {#if newProgress > 0 || hasExam || hasLesson}
       <label class="hstack">
         <input type="checkbox" bind:checked={withProgress} />This is my own work.
         {#if newProgress > 0}Add its lesson progress to mine ({counted(newProgress, 'lesson')}).{/if}
+        {#if hasLesson && newProgress === 0}Continue its lesson.{/if}
         {#if hasExam}Count its unfinished exam as mine.{/if}
       </label>
     {/if}

@@ -1,5 +1,6 @@
 // Reads a link, file or fork for the dialog that confirms it. Nothing is stored or run.
 
+import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
 import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
 import { type SandboxContent, unpackSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
 import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
@@ -15,10 +16,12 @@ export interface Offer {
   title: string;
   /** A link's digest, by which the sandboxes made from it are found. */
   source: string | undefined;
-  /** The settings of a saved file, which hold its lesson progress. */
+  /** The settings of a saved file. Earlier releases added the learner's progress and exam results to them. */
   settings: SandboxContent['kept'];
   /** Whether it is a saved file with an exam that is not marked yet. */
   hasExam: boolean;
+  /** Whether it is a saved file in which a lesson has begun. */
+  hasLesson: boolean;
   note: string;
   sentences: string[];
   omissions: string[];
@@ -50,12 +53,14 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
   // Web Crypto is missing over plain HTTP.
   const digest = origin === 'link' && (await crypto.subtle?.digest('SHA-256', await file.arrayBuffer()));
   const sitting = origin === 'fork' ? undefined : sittingIn(content);
+  const settings = 'kept' in content && origin !== 'fork' ? content.kept : {};
   return {
     file,
     origin,
     title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
     source: digest ? hexOf(new Uint8Array(digest, 0, digestBytes)) : undefined,
-    settings: 'kept' in content && origin !== 'fork' ? content.kept : {},
+    settings,
+    hasLesson: !sitting && lessonStatesIn(settings).some(([, { started }]) => started),
     hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',
     sentences: contentsOf(content),

@@ -47,7 +47,7 @@ export const storeResult = (id: string, result: object): boolean => writeSetting
 
 export const removeResult = (id: string): void => siteStorage.removeItem(prefix + id);
 
-/** The setting in which a sandbox file carries all results. It is never in localStorage. */
+/** The setting in which the sandbox files of release 0.7 carry all results. It is never in localStorage. */
 export const resultsSetting = 'drydock/exam-results';
 
 export const resultsInFile = (stored: Readonly<Settings>): Entry[] =>

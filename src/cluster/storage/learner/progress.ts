@@ -164,7 +164,7 @@ async function readAll(onWarning?: (message: string) => void) {
   return { lessons, settings: isUpgraded ? current : all };
 }
 
-/** The settings of the learner that a saved sandbox carries: no name, class membership or display preferences. */
+/** The learner's progress and imported lessons, as settings. The sandbox files of earlier releases have all of them. */
 export async function progressSettings(onWarning?: (message: string) => void): Promise<Record<string, string>> {
   const { lessons, settings } = await readAll(onWarning);
   return lessons.length > 0 ? { ...settings, [lessonsSetting]: JSON.stringify(lessons) } : settings;

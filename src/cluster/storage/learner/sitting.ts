@@ -6,7 +6,7 @@ import type { SandboxRecipe } from '../sandbox-file/sandbox-recipe.ts';
 import { othersWorkKey } from '../sandboxes/kinds.ts';
 import { baseId, sourceTag } from './imported-id.ts';
 import { type ImportedLesson, titleOf, versionsOf } from './imported-record.ts';
-import { lessonStatesIn } from './progress-record.ts';
+import { lessonStateKey, lessonStatesIn } from './progress-record.ts';
 
 const sittingSetting = 'drydock/exam-sitting';
 
@@ -69,4 +69,14 @@ export function withTaskOrigins(
   const origins = list.filter(({ id }) => sitting.tasks.includes(id)).map((task) => [task.id, originOf(task)]);
   if (origins.length === 0) return retained;
   return { ...retained, [sittingSetting]: JSON.stringify({ ...sitting, origins: Object.fromEntries(origins) }) };
+}
+
+/** The imported lessons that have state or files in a sandbox, or are tasks of its sitting. */
+export function lessonsUsedIn(settings: Record<string, string>, list: readonly ImportedLesson[]): ImportedLesson[] {
+  const read = (key: string) => attempt(() => JSON.parse(settings[key] ?? '')) ?? {};
+  const { tasks, origins } = read(sittingSetting);
+  const examTasks = Array.isArray(tasks) ? tasks.map((id) => findTask(list, id, origins?.[id])) : [];
+  const fileOwners = Object.values(read('drydock/lesson-files'));
+  const hasState = ({ id, source }: ImportedLesson) => `drydock/${lessonStateKey(id, source)}` in settings;
+  return list.filter((each) => hasState(each) || fileOwners.includes(each.id) || examTasks.includes(each));
 }

@@ -5,19 +5,19 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries, type FileEntry } from '../../../files/archive.ts';
+import { nameOf } from '../../../files/path.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { backupOfExternal } from '../etcd/etcd-backup.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { fileSettings } from '../files/local-storage-files.ts';
-import { examResultsData, resultsSetting } from '../learner/exam-results.ts';
-import { lessonsIn } from '../learner/imported-lessons.ts';
+import { lessonsIn, lessonsSetting } from '../learner/imported-lessons.ts';
 import { progressSettings } from '../learner/progress.ts';
-import { withTaskOrigins } from '../learner/sitting.ts';
+import { lessonsUsedIn, withTaskOrigins } from '../learner/sitting.ts';
 import { filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
-import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
+import { isPortable, portableSettings, readSetting, type Settings, settingsOf } from '../sandboxes/settings.ts';
 import { rethrowNoSpace } from '../sandboxes/space.ts';
 import { externalEtcdKey } from '../sandboxes/stored-config.ts';
 import { type ProcessDisks, readNodeDisks, readProcessDisks } from './process-disks.ts';
@@ -43,18 +43,22 @@ async function flushNodes(cluster: WorkerCluster, { onWarning }: TransferOptions
   ).finally(() => clock.close());
 }
 
-/** Call before leaving the sandbox that this tab runs. */
-export async function flushRunning(): Promise<void> {
-  for (const { cluster } of running.values()) if (!cluster.clock.paused) await flushNodes(cluster, {});
+/** Call before leaving or sharing the sandbox that this tab runs. */
+export async function flushRunning(options: TransferOptions = {}): Promise<void> {
+  for (const { cluster } of running.values()) if (!cluster.clock.paused) await flushNodes(cluster, options);
 }
 
+/** `kept` is what a copy carries: the sandbox's own settings, and the imported lessons without which it cannot continue. */
 export async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
   // Progress is read first, because that upgrades old progress records, which adds settings.
-  const progress = await progressSettings(onWarning);
+  const lessons = lessonsIn(await progressSettings(onWarning));
   const all = await settingsOf(id, (key) => {
     if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
   });
-  return { all, kept: { ...withTaskOrigins(portableSettings(all), lessonsIn(progress)), ...progress } };
+  const kept = withTaskOrigins(portableSettings(all), lessons);
+  const needed = lessonsUsedIn(kept, lessons);
+  if (needed.length > 0) kept[lessonsSetting] = JSON.stringify(needed);
+  return { all, kept };
 }
 
 export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {
@@ -116,13 +120,25 @@ export function warnIfArriving({ kept }: SandboxContent, { onWarning }: Transfer
     onWarning?.('The link that created this sandbox is not fully set up, so the file lacks its remaining steps.');
 }
 
-/** A sandbox file. */
+/** Removes what a sandbox holds of its learner: the typed commands, and its copies of their dotfiles. */
+function withoutLearnerProfile(content: SandboxContent): SandboxContent {
+  const { 'drydock/history': _, ...kept } = content.kept;
+  const learnersText = (path: string) => readSetting(`drydock/dotfile/${nameOf(path)}`);
+  const isLearners = ({ path, content: bytes }: FileEntry) => {
+    const stored = learnersText(path);
+    return stored !== null && stored === JSON.stringify(new TextDecoder().decode(bytes));
+  };
+  const entries = (content.entries ?? []).filter((entry) => !isLearners(entry));
+  const trash = (content.trash ?? []).filter(({ path }) => learnersText(path) === null);
+  return { ...content, kept, entries, trash };
+}
+
+/** A backup of one sandbox. */
 export async function exportSandbox(id: string, options: TransferOptions = {}): Promise<Blob> {
   const sandbox = requireSandbox(id);
   const { content, data } = await readSandbox(sandbox, options);
-  content.kept[resultsSetting] = JSON.stringify(await examResultsData.export());
   if (sandbox.owner) content.owner = sandbox.owner;
   warnIfArriving(content, options);
   options.signal?.throwIfAborted();
-  return packSandbox(content, data.bytes, options);
+  return packSandbox(withoutLearnerProfile(content), data.bytes, options);
 }

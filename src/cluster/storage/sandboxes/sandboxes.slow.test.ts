@@ -171,14 +171,6 @@ describe('sandboxes', () => {
     await writeOldSandbox('main');
   });
 
-  test('a file carries progress, but no identity, keys or hosts', async () => {
-    for (const key of ['lesson/01', 'student-name', 'class', 'bridge', 'docker', 'pki/drydock/a', 'layout'])
-      localStorage.setItem(`drydock/${key}`, '{}');
-    const saved = JSON.stringify(await unpackSandbox(await exportSandbox('drydock')));
-    expect(saved).toContain('drydock/lesson/01');
-    expect(saved).not.toMatch(/drydock\/(student|class|bridge|docker|pki|layout)/);
-  });
-
   test('a file includes edits of an old tab that are not migrated for lack of space', async () => {
     await exportSandbox('drydock');
     localStorage.setItem('drydock/file/late.txt', '"late"');
@@ -207,7 +199,7 @@ describe('sandboxes', () => {
 
   test.each([
     ['/manifests', '/manifests on node-1 is not in the file'],
-    ['drydock/history', 'The setting drydock/history is not in the file'],
+    ['drydock/applied', 'The setting drydock/applied is not in the file'],
     ['images.json', 'No images are in the file: the browser has lost images.json'],
   ])('saving warns if the browser has lost %s', async (lost, warning) => {
     const { id } = await importFile('a');

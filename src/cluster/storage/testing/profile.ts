@@ -24,7 +24,7 @@ export const backupWith = (value: string): string =>
 const settingsWith = (marker: string) => ({
   'drydock/config': JSON.stringify(config),
   'drydock/file/a.txt': JSON.stringify(marker),
-  'drydock/history': JSON.stringify([marker, 'x'.repeat(2000)]),
+  'drydock/applied': JSON.stringify([marker, 'x'.repeat(2000)]),
 });
 
 async function imageWith(marker: string) {
@@ -92,7 +92,8 @@ export const linkWith = (manifests: string, files: Record<string, string> = { 'a
 export async function markerOf(sandbox: Sandbox): Promise<string> {
   const { content, data } = await readSandbox(sandbox, {});
   const bytes = await data.bytes.text();
-  const marker: string = JSON.parse(content.kept['drydock/history'] ?? '[""]')[0];
+  // The stored backup of release 0.6 has its marker in the history.
+  const marker: string = JSON.parse(content.kept['drydock/applied'] ?? content.kept['drydock/history'] ?? '[""]')[0];
   const parts = {
     files: entriesOf(content)
       .flatMap((entry) => (entry.content ? new TextDecoder().decode(entry.content) : []))
