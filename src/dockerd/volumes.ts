@@ -3,6 +3,7 @@
 // Invariant: a volume is mounted only while it is in use, because mounting it fences any other node.
 
 import type { NodeOs } from '../cri/node-os.ts';
+import type { BlockDevice } from '../env/block-store.ts';
 import type { Env } from '../env/env.ts';
 import { randomHex } from '../env/random.ts';
 import { encodeJson } from '../image-store/image-archive.ts';
@@ -13,19 +14,32 @@ import { type VolumeRecord, volumeDirectory } from './api.ts';
 
 type StoredVolume = VolumeRecord & { id: string };
 
-const listDisk = 'docker-volumes';
+export const listDisk = 'docker-volumes';
 /** The list's disk starts with the length of its JSON, as a little-endian integer. */
 const headerSize = 4;
 const maxListBytes = 2 ** 20;
 const volumeCapacityBytes = 4 * 2 ** 30;
 const volumeNamePattern = /^[a-zA-Z0-9][\w.-]{1,254}$/;
 const isValidName = (name: unknown) => typeof name === 'string' && volumeNamePattern.test(name);
-const diskOf = ({ id }: StoredVolume) => `docker-volume-${id}`;
+export const diskOf = ({ id }: StoredVolume) => `docker-volume-${id}`;
 
 function parseList(bytes: Uint8Array): StoredVolume[] {
   const { format, volumes } = attempt(() => JSON.parse(new TextDecoder().decode(bytes))) ?? {};
   if (format === 1 && Array.isArray(volumes) && volumes.every((each) => isValidName(each?.name))) return volumes;
   throw new Error('the list of volumes is damaged, or a newer version of Drydock wrote it');
+}
+
+export async function readVolumeList(device: BlockDevice): Promise<StoredVolume[]> {
+  const header = await device.read(0, headerSize);
+  const size = Math.min(new DataView(header.buffer).getUint32(0, true), maxListBytes);
+  return size > 0 ? parseList(await device.read(headerSize, size)) : [];
+}
+
+export async function writeVolumeList(device: BlockDevice, volumes: StoredVolume[]): Promise<void> {
+  const list = encodeJson({ format: 1, volumes });
+  if (list.length > maxListBytes) throw new Error('there are too many volumes or labels: remove some');
+  await device.write(0, concat([wordBytes([list.length]), list]));
+  await device.flush();
 }
 
 export class DockerdVolumes {
@@ -91,18 +105,8 @@ export class DockerdVolumes {
   private withList<T>(work: (volumes: StoredVolume[], save: (next: StoredVolume[]) => Promise<void>) => Promise<T>) {
     return this.changes.run(async () => {
       const device = await this.env.blocks.open(listDisk);
-      const save = async (volumes: StoredVolume[]) => {
-        const list = encodeJson({ format: 1, volumes });
-        if (list.length > maxListBytes) throw new Error('there are too many volumes or labels: remove some');
-        await device.write(0, concat([wordBytes([list.length]), list]));
-        await device.flush();
-      };
-
       try {
-        const header = await device.read(0, headerSize);
-        const size = Math.min(new DataView(header.buffer).getUint32(0, true), maxListBytes);
-        const volumes = size > 0 ? parseList(await device.read(headerSize, size)) : [];
-        return await work(volumes, save);
+        return await work(await readVolumeList(device), (volumes) => writeVolumeList(device, volumes));
       } finally {
         await device.close().catch(() => {}); // `save` has already flushed any change, or thrown
       }

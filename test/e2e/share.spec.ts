@@ -1,5 +1,6 @@
 // Share links: another browser gets the same cluster with the same faults, and can return to its own.
 
+import { gunzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import {
   apply,
@@ -9,6 +10,7 @@ import {
   ok,
   openPage,
   openSandbox,
+  seriousProblems,
   shareLink,
   waitFor,
 } from './drydock.ts';
@@ -38,7 +40,7 @@ test('a broken cluster is shared by link and fixed by the recipient, whose own c
   await expect(field).toHaveValue(/#sandbox=[\w-]{100,}$/);
   const withoutMessage = await field.inputValue();
   await sender.getByLabel('Message (optional)').fill('Fix <b>it</b>');
-  await expect(field).not.toHaveValue(withoutMessage);
+  await expect.poll(async () => [withoutMessage, ''].includes(await field.inputValue())).toBe(false);
   const link = await field.inputValue();
   await sender.context().close();
 
@@ -68,7 +70,7 @@ test('a broken cluster is shared by link and fixed by the recipient, whose own c
   await context.close();
 });
 
-test('a link replays actions: a stuck rollout, with the same names and IP addresses', async ({ browser }) => {
+test('a link reproduces a stuck rollout, with the same names and IP addresses', async ({ browser }) => {
   test.setTimeout(300_000);
   const open = async () => {
     const page = await browser.newPage();
@@ -80,8 +82,6 @@ test('a link replays actions: a stuck rollout, with the same names and IP addres
   await ok(sender, 'create deployment web --image=nginx:1.22');
   await ok(sender, 'expose deployment web --port=80 --type=NodePort');
   await ok(sender, 'rollout status deployment/web');
-  // writes within a second of each other are replayed as one action
-  await sender.evaluate(() => window.drydock.cluster?.clock.fastForward(2000));
   await ok(sender, 'set image deployment/web nginx=nginx:does-not-exist');
   await waitFor(sender, 'get pods', (text) => /ErrImagePull|ImagePullBackOff/.test(text));
   await ok(sender, 'cordon node-1');
@@ -96,7 +96,7 @@ test('a link replays actions: a stuck rollout, with the same names and IP addres
   await page.goto(link);
   const dialog = page.getByRole('dialog', { name: 'Open this cluster?' });
   await expect(dialog).toContainText(
-    /Then it creates .*Deployment web.*Then it updates Deployment web.*Node node-1.*Then it freezes etcd-3\./s,
+    /It creates .*Node node-1.*Deployment web.*Then it updates Deployment web.*Then it freezes etcd-3\./s,
   );
   await dialog.getByRole('button', { name: 'Open cluster' }).click();
   await expect.poll(async () => (await kubectl(page, all).catch(() => undefined))?.stdout).toBe(made);
@@ -104,6 +104,36 @@ test('a link replays actions: a stuck rollout, with the same names and IP addres
     .poll(() => page.evaluate(() => window.drydock.cluster?.faults.troubles?.get('etcd-3')))
     .toEqual({ frozen: true });
   await page.context().close();
+});
+
+test('a link and its embed code hold exactly the files and Secrets that are ticked', async ({ page }) => {
+  await openHolding(page, 'letter');
+  const script = `echo MARK-env > .env; echo '# MARK-bashrc' > .bashrc; echo MARK-note > note
+    for name in gone kept; do kubectl create secret generic $name --from-literal=pw=MARK-$name; done`;
+  await page.evaluate((text) => window.drydock.shell(text), script);
+  await page.evaluate(() => window.drydock.cluster?.clock.fastForward(2000));
+  await ok(page, 'delete secret gone');
+  await shareLink(page);
+  const markersIn = async (label: string) => {
+    const [, code] = /#sandbox=([\w-]+)/.exec(await page.getByLabel(label, { exact: true }).inputValue()) ?? [];
+    const text = code ? gunzipSync(Buffer.from(code, 'base64url')).toString() : '';
+    const has = (marker: string) => text.includes(marker) || text.includes(btoa(marker));
+    return ['env', 'bashrc', 'note', 'gone', 'kept'].filter((name) => has(`MARK-${name}`));
+  };
+  const item = (name: RegExp) => page.getByRole('region', { name: 'Contents' }).getByRole('checkbox', { name });
+  expect(await markersIn('Link')).toEqual(['note', 'kept']);
+  await expect(item(/^default\/kept/)).toBeChecked();
+  await expect(item(/^default\/gone/)).toHaveCount(0);
+  await expect(item(/^\.bashrc/)).not.toBeChecked();
+  expect(await seriousProblems(page)).toEqual([]);
+
+  await item(/^\.env/).click();
+  await item(/^default\/kept/).click();
+  await expect.poll(() => markersIn('Link')).toEqual(['env', 'note']);
+  await page.getByLabel('Replay my actions').check();
+  await expect(item(/^default\/gone deleted/)).toBeChecked();
+  await page.getByText('Embed in a web page').click();
+  await expect.poll(() => markersIn('Embed code')).toEqual(['env', 'note', 'gone']);
 });
 
 test('an embedded page shows the parts named in its URL', async ({ page }) => {

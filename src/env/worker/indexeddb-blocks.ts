@@ -2,7 +2,8 @@
 // every write checks, so a previous owner can no longer change it.
 
 import { type DBSchema, deleteDB, type IDBPDatabase } from 'idb';
-import { type BlockStore, ChunkedDevice, type Chunks, chunkSize, type Extent } from '../block-store.ts';
+import { type BlockStore, ChunkedDevice, type Chunks } from '../block-store.ts';
+import { type DiskCopy, extentsOf } from '../disk-copy.ts';
 import { Connection, isConnectionClosedError, reopenAttempts, reopenDelay } from '../indexeddb-connection.ts';
 import { randomHex } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
@@ -122,19 +123,25 @@ export function openIndexedDbBlocks(prefix: string): BlockStore {
   };
 }
 
-/** The non-empty ranges of every disk whose database begins with `prefix`, each from a consistent snapshot. */
-export async function exportDisks(prefix: string): Promise<{ name: string; extents: Extent[]; bytes: Blob }[]> {
-  const names = (await indexedDB.databases()).flatMap(({ name }) => (name?.startsWith(prefix) ? name : []));
+/** The names of the disks whose databases begin with `prefix`. */
+export async function listDisks(prefix: string): Promise<string[]> {
+  const databases = await indexedDB.databases();
+  return databases.flatMap(({ name }) => (name?.startsWith(prefix) ? name.slice(prefix.length) : [])).sort();
+}
+
+/** The non-empty ranges of those disks, each from a consistent snapshot. */
+export async function exportDisks(prefix: string, isWanted = (_name: string) => true): Promise<DiskCopy[]> {
+  const names = (await listDisks(prefix)).filter(isWanted);
   return Promise.all(
-    names.sort().map(async (name) => {
-      const disk = openDisk(name);
-      return { name: name.slice(prefix.length), ...(await disk.use(exportChunks).finally(() => disk.close())) };
+    names.map(async (name) => {
+      const disk = openDisk(`${prefix}${name}`);
+      return { name, ...(await disk.use(exportChunks).finally(() => disk.close())) };
     }),
   );
 }
 
 /** In one transaction, so the disk's owner cannot write meanwhile. */
-async function exportChunks(database: Database): Promise<{ extents: Extent[]; bytes: Blob }> {
+async function exportChunks(database: Database): Promise<Omit<DiskCopy, 'name'>> {
   const { store, done } = database.transaction('chunks');
   done.catch(() => {});
   const keys = await store.getAllKeys(IDBKeyRange.lowerBound(0));
@@ -143,14 +150,7 @@ async function exportChunks(database: Database): Promise<{ extents: Extent[]; by
     const batch = await store.getAll(IDBKeyRange.lowerBound(keys[i]), copyBatchSize);
     parts.push(new Blob(batch as BlobPart[]));
   }
-  const extents: Extent[] = [];
-  for (const key of keys) {
-    const last = extents.at(-1);
-    const continuesLast = last !== undefined && last[0] + last[1] === key * chunkSize;
-    if (continuesLast) last[1] += chunkSize;
-    else extents.push([key * chunkSize, chunkSize]);
-  }
-  return { extents, bytes: new Blob(parts) };
+  return { extents: extentsOf(keys), bytes: new Blob(parts) };
 }
 
 /** Uses one read transaction, which blocks writers. It stays active only while it has a pending request. */

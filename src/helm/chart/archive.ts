@@ -18,7 +18,11 @@ const chunkBytes = 4096;
 /** Shared by an archive and those nested in it. */
 export const newBudget = () => ({ bytes: maxChartBytes, files: maxFiles });
 
-export async function decompress(io: HelmIo, bytes: Uint8Array, budget = newBudget()): Promise<Uint8Array> {
+export async function decompress(
+  io: Pick<HelmIo, 'pause'>,
+  bytes: Uint8Array,
+  budget = newBudget(),
+): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   const stream = new Gunzip((part) => {
     budget.bytes -= part.length;

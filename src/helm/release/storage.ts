@@ -5,7 +5,7 @@ import { isDns1123Subdomain } from '../../api/names.ts';
 import { apiPath } from '../../api/paths.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { isReason } from '../../kubectl/cli/errors.ts';
-import { at, type ListObject } from '../../kubectl/object.ts';
+import { at, type KubeObject, type ListObject } from '../../kubectl/object.ts';
 import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { isGzip, toBytes } from '../../lib/encoding/bytes.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -35,6 +35,15 @@ export function validateName(name: string): void {
     );
 }
 
+/** Rejects if the Secret holds no release. */
+export async function decodeRelease(io: Parameters<typeof decompress>[0], secret: KubeObject): Promise<Release> {
+  const bytes = bytesOfBase64(atob(String(at(secret, 'data', 'release'))));
+  const json = isGzip(bytes) ? await decompress(io, bytes) : bytes;
+  const stored = JSON.parse(new TextDecoder().decode(json));
+  if (!stored.info?.status || !stored.chart?.metadata) throw new Error('not a release');
+  return { manifest: '', hooks: [], ...stored, labels: secret.metadata.labels };
+}
+
 /** Oldest first. An empty namespace means all. */
 export async function listRevisions({ kube, io }: Context, namespace: string, selector = ''): Promise<Release[]> {
   const query = { labelSelector: selector ? `owner=helm,${selector}` : 'owner=helm' };
@@ -42,11 +51,7 @@ export async function listRevisions({ kube, io }: Context, namespace: string, se
   const list = await kube.client.json<ListObject>(secrets(namespace), { query });
   for (const secret of list.items) {
     try {
-      const bytes = bytesOfBase64(atob(String(at(secret, 'data', 'release'))));
-      const json = isGzip(bytes) ? await decompress(io, bytes) : bytes;
-      const stored = JSON.parse(new TextDecoder().decode(json));
-      if (!stored.info?.status || !stored.chart?.metadata) throw new Error('not a release');
-      releases.push({ manifest: '', hooks: [], ...stored, labels: secret.metadata.labels });
+      releases.push(await decodeRelease(io, secret));
     } catch (error) {
       io.signal?.throwIfAborted();
       io.stderr(`Warning: skipping Secret ${secret.metadata.name}, which cannot be decoded: ${messageOf(error)}\n`);

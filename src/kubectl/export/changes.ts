@@ -7,12 +7,13 @@ import { storageLabel } from '../../client/component-helpers/storage-location.ts
 import type { ObjectReference } from '../../env/trace.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
-import { userObjects } from './objects.ts';
+import { listExportable, selectUserObjects, textOf, withoutServerFields } from './objects.ts';
 
 /** Removing this from an apiVersion leaves the API group. */
 const versionSuffix = /\/?[^/]*$/;
 
 const kubeletLabel = /^(beta\.)?kubernetes\.io\/(arch|os|hostname)$/;
+const zoneLabel = 'topology.kubernetes.io/zone';
 
 export interface Changes {
   apply: KubeObject[];
@@ -29,24 +30,34 @@ export interface Known {
   deleted: readonly ObjectReference[];
 }
 
-/**
- * The objects that users created or changed, and user settings on the nodes that `has` selects. `zoneOf` is a node's
- * configured zone.
- */
+export interface State {
+  /** The objects that users created or changed, and their settings on nodes. */
+  objects: KubeObject[];
+  /** Every object of an exportable kind, as the API server returned it. */
+  all: KubeObject[];
+}
+
+/** `has` selects the nodes. `zoneOf` is a node's configured zone. */
 export async function stateOf(
   io: KubectlIo,
   has: (node: string) => boolean,
   zoneOf?: (node: string) => string | undefined,
-): Promise<KubeObject[]> {
-  const [objects, response] = await Promise.all([userObjects(io, true), io.fetch('/api/v1/nodes')]);
+): Promise<State> {
+  const [all, response] = await Promise.all([listExportable(io), io.fetch('/api/v1/nodes')]);
   const { items, message } = (await response.json()) as { items?: Node[]; message?: string };
   if (!items) throw new Error(message);
-  return [
-    ...items
-      .filter(({ metadata }) => has(metadata.name))
-      .flatMap((node) => userSettingsOf(node, zoneOf?.(node.metadata.name))),
-    ...objects,
-  ];
+  const nodes = items
+    .filter(({ metadata }) => has(metadata.name))
+    .flatMap((node) => userSettingsOf(node, zoneOf?.(node.metadata.name)));
+  return { objects: [...nodes, ...selectUserObjects(all, true)], all };
+}
+
+/** What a state would hold of live objects, as YAML. */
+export function baselineOf(objects: readonly KubeObject[]): string {
+  const settingsOf = (node: KubeObject) => userSettingsOf(node as unknown as Node, node.metadata.labels?.[zoneLabel]);
+  return textOf(
+    objects.flatMap((object) => (object.kind === 'Node' ? settingsOf(object) : withoutServerFields(object))),
+  );
 }
 
 /** A node's cordon, taints and labels, without those of the kubelet and the controllers; nothing if there are none. */
@@ -56,7 +67,7 @@ function userSettingsOf({ metadata, spec }: Node, zone: string | undefined): Kub
       !kubeletLabel.test(key) &&
       key !== hollowNodeLabel &&
       key !== storageLabel &&
-      !(key === 'topology.kubernetes.io/zone' && value === zone),
+      !(key === zoneLabel && value === zone),
   );
   const taints = (spec?.taints ?? [])
     .filter(({ key }) => !key.startsWith('node.kubernetes.io/') || key.endsWith('/out-of-service'))
@@ -72,7 +83,7 @@ function userSettingsOf({ metadata, spec }: Node, zone: string | undefined): Kub
   ];
 }
 
-const idOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
+export const idOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
   `${apiVersion.replace(versionSuffix, '')} ${kind} ${metadata.namespace ?? ''} ${metadata.name}`;
 
 const objectFromReference = ({

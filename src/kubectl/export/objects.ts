@@ -16,7 +16,7 @@ const defaultTolerationSeconds = 300;
 
 const defaultToleratedTaint = /^node\.kubernetes\.io\/(not-ready|unreachable)$/;
 
-const excludedResources =
+export const excludedResources =
   /^(events|endpoints|endpointslices|leases|controllerrevisions|bindings|nodes|csinodes|apiservices|componentstatuses|certificatesigningrequests|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs|volumeattachments|resourceslices|storageversionmigrations|podmetrics|nodemetrics)$/;
 
 /** Kinds that other objects depend on. */

@@ -4,7 +4,7 @@
   import type { ViewId } from '../state/view-ids.ts';
   import { views } from '../views/registry.ts';
 
-  let { link, view }: { link: string; view: ViewId } = $props();
+  let { link, view }: { link: string | undefined; view: ViewId } = $props();
   let kind = $state<'figure' | 'page'>('figure');
   const chosen = $state<Record<'figure' | 'page', Partial<Record<Part, boolean>>>>({
     figure: { picture: true },
@@ -12,7 +12,7 @@
   });
   const offered = $derived(kind === 'figure' ? figureParts : partsIn(''));
   const shown = $derived(offered.filter((part) => chosen[kind][part]));
-  const url = $derived(addressOf(link, shown, view));
+  const url = $derived(link ? addressOf(link, shown, view) : '');
   const heightsPx = { onePane: 420, severalPanes: 640 };
   const height = $derived(shown.length > 1 ? heightsPx.severalPanes : heightsPx.onePane);
   // The minimum height applies on phones, where views stack their parts.
@@ -50,7 +50,7 @@
   rows="4"
   aria-label="Embed code"
   readonly
-  value={code}
+  value={url && code}
   onfocus={(event) => event.currentTarget.select()}></textarea>
 
 <style>

@@ -1,259 +1,171 @@
-<!-- Shares the cluster as a link, or as a file if the link would be too long. -->
+<!-- Shares the cluster's present state as a link, or as a file with its volumes and images. -->
 <script lang="ts">
+  import { untrack } from 'svelte';
+  import { SvelteMap } from 'svelte/reactivity';
   import { packSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-  import { withEntries } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-  import { exportEntries } from '../../files/archive.ts';
-  import { lessonStash } from '../../files/path.ts';
+  import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+  import { packSharedCopy } from '../../cluster/storage/sandbox-file/shared-data.ts';
+  import { currentSandbox, sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
+  import { Serial } from '../../lib/async/serial.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
-  import { messageOf } from '../../lib/errors.ts';
-  import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
-  import Icon from '../common/Icon.svelte';
+  import { fileNameOf, sentenceOf } from '../sandboxes/format.ts';
+  import OperationStatus from '../sandboxes/OperationStatus.svelte';
+  import { Operation } from '../sandboxes/operation.svelte.ts';
   import { useFeatures } from '../state/features.ts';
-  import { addressOf, viewIn } from '../state/parts.ts';
-  import { viewIds } from '../state/view-ids.ts';
-  import { isAvailable, views } from '../views/registry.ts';
-  import { countObjects, loginFiles } from './contents.ts';
-  import EmbedCode from './EmbedCode.svelte';
-  import { exportManifests } from './export-manifests.ts';
-  import { longestLink, safeLink } from './link.ts';
-  import { sharingOf } from './sharing.svelte.ts';
+  import { pageNow } from '../state/page-time.ts';
+  import { assembleCopy, type Material } from './copy.ts';
+  import ExportToCluster from './ExportToCluster.svelte';
+  import ItemList from './ItemList.svelte';
+  import LinkField from './LinkField.svelte';
+  import { linkTo, longestLink } from './link.ts';
+  import { readMaterial, type Scope } from './material.ts';
 
   const features = useFeatures();
-  const { commands, connection, dialogs, faults, files, layout } = features;
-  const sharing = sharingOf(features);
+  const { connection, dialogs } = features;
+  const operation = new Operation();
+  let form = $state<'link' | 'file'>('link');
   let note = $state('');
-  let includeFaults = $state(true);
-  let stepwise = $state(true);
-  let withFiles = $state(true);
-  /** Without the work on other lessons, which the editor hides, and the folders above it. */
-  const entries = exportEntries(files.tree).filter(
-    ({ path }) => !path.startsWith(`${lessonStash}/`) && !`${lessonStash}/`.startsWith(`${path}/`),
-  );
-  const fileCount = entries.filter(({ type }) => type !== 'directory').length;
-  const logins = loginFiles(entries);
-  let shared = $state.raw<{ file: Blob; link: string; secrets: number; objects: number; steps: number } | undefined>();
+  let withFaults = $state(true);
+  let withReplay = $state(false);
+  const choices = new SvelteMap<string, boolean>();
+  let material = $state.raw<Material>();
   let errorMessage = $state('');
-  let copied = $state(false);
-  let field: HTMLInputElement | undefined = $state();
-  /** Numbers the calls of `make`, so that an outdated one discards its result. */
-  let latestRun = 0;
+  let packed = $state.raw<{ recipe: SandboxRecipe; link: string }>();
   /** Large files take seconds to compress, so keystrokes in the note must not pack in parallel. */
-  let packing: Promise<unknown> = Promise.resolve();
-  /** Cached, because editing the note does not change the recipe. */
-  const recipes = new Map<boolean, ReturnType<typeof sharing.recipe>>();
-  let view = $state(isAvailable(layout.view, features) ? layout.view : 'cluster');
-  const link = $derived(
-    shared?.link && view !== viewIn(location.search)
-      ? addressOf(shared.link, layout.parts, view)
-      : (shared?.link ?? ''),
-  );
+  const packing = new Serial();
 
-  const faultCount = $derived(
-    connection.processes.filter(({ state }) => state === 'killed').length +
-      faults.cutOff.size +
-      faults.networkAndProcessFaults,
-  );
-  const fits = $derived(link !== '' && link.length <= longestLink);
-  const length = $derived(link.length.toLocaleString('en'));
+  const linkScope = $derived(withReplay ? 'replay' : 'present');
+  const scope = $derived(form === 'file' ? 'data' : linkScope);
+  const copy = $derived(material && assembleCopy(material, choices, withFaults));
+  const recipe = $derived(copy && { ...copy.recipe, note: note.trim() });
 
   $effect(() => {
-    void make(note, includeFaults, stepwise, withFiles ? entries : []);
+    const wanted = scope;
+    // Untracked, so that the list does not change under the user when the cluster does.
+    untrack(() => read(wanted));
   });
 
-  async function make(message: string, withFaults: boolean, bySteps: boolean, included: typeof entries) {
-    const run = ++latestRun;
-    copied = false;
+  async function read(wanted: Scope) {
+    material = undefined;
+    errorMessage = '';
     try {
-      const reading = recipes.get(bySteps) ?? sharing.recipe(bySteps);
-      recipes.set(bySteps, reading);
-      const whole = await reading;
-      const withoutFaults = {
-        faults: { killed: [], cuts: [] },
-        ...(whole.actions && { actions: whole.actions.filter(({ faults }) => !faults) }),
-      };
-      const recipe = { ...whole, note: message.trim(), ...(withFaults ? {} : withoutFaults) };
-      await packing;
-      if (run !== latestRun) return;
-      const packed = packSandbox(withEntries(recipe, included));
-      packing = packed.catch(() => {});
-      const file = await packed;
-      const url = file.size > longestLink ? '' : await sharing.linkTo(file);
-      if (run !== latestRun) return;
-      const { actions = [] } = recipe;
-      shared = {
-        file,
-        link: url,
-        ...countObjects(recipe),
-        steps: actions.filter(({ apply, remove, faults }) => apply || remove || faults).length,
-      };
-      errorMessage = '';
+      const result = await readMaterial(features, wanted);
+      if (wanted === scope) material = result;
     } catch (error) {
-      if (run === latestRun) errorMessage = messageOf(error);
+      if (wanted === scope) errorMessage = sentenceOf(error);
     }
   }
 
-  /** null: there was nothing to export. */
-  let exported = $state.raw<Awaited<ReturnType<typeof exportManifests>> | null>();
+  $effect(() => {
+    const wanted = recipe;
+    if (wanted && form === 'link') void packing.run(() => packLink(wanted));
+  });
 
-  async function exportToCluster() {
+  async function packLink(wanted: SandboxRecipe) {
+    if (wanted !== recipe) return;
     try {
-      exported = (await exportManifests({ commands, connection })) ?? null;
+      const file = await packSandbox(wanted);
+      packed = { recipe: wanted, link: file.size > longestLink ? '' : await linkTo(file, sandboxUrl(undefined)) };
     } catch (error) {
-      errorMessage = messageOf(error);
+      errorMessage = sentenceOf(error);
     }
   }
 
-  function openSandboxes() {
-    dialogs.shareOpen = false;
-    dialogs.sandboxOpen = true;
-  }
-
-  async function copy() {
-    if (!shared) return;
-    try {
-      await navigator.clipboard.writeText(link);
-      copied = true;
-    } catch {
-      // Clipboard access was denied, so select the link for manual copying.
-      field?.select();
-    }
+  function save() {
+    if (!copy || !recipe) return;
+    const shown = { ...copy, recipe };
+    void operation.run('Saving…', async () => {
+      const file = await operation.transfer((options) => packSharedCopy(currentSandbox.id, shown, options));
+      const name = fileNameOf('shared cluster', pageNow());
+      download(name, file);
+      return `Saved ${formatSize(file.size)} as ${name}.`;
+    });
   }
 </script>
 
 <Dialog
   title="Share this cluster{connection.past ? ' at the selected time' : ''}"
-  width={540}
+  width={560}
+  oncancel={operation.onEscape}
   onclose={() => (dialogs.shareOpen = false)}
 >
   <p>
-    Anyone who opens the link gets a new sandbox with the same objects and files. They are stored in the link, and
-    nothing is uploaded.
+    Others get a new sandbox with what is ticked below. Nothing is uploaded.
     {#if connection.cluster?.dockerLink}
-      That sandbox has Linux nodes in the tab, which cannot use the images in your Docker engine.
+      That sandbox has Linux nodes in the tab, which cannot use the images and volumes in your Docker engine.
     {/if}
   </p>
-  <p class="small">
-    <strong>This is not a backup.</strong> It has no volume contents, files on nodes, etcd data directories, or built
-    and imported images. To keep those, open
-    <button type="button" class="link-btn" onclick={openSandboxes}>Sandboxes</button> and choose “Save to a file”.
-  </p>
+  <fieldset class="wrap-row" aria-label="Share as">
+    <label class="check"><input type="radio" name="form" value="link" bind:group={form} />A link</label>
+    <label class="check">
+      <input type="radio" name="form" value="file" disabled={Boolean(connection.past)} bind:group={form} />A file, with
+      volumes and images
+    </label>
+  </fieldset>
   <label class="note">
     <span>Message (optional)</span>
-    <textarea class="field" rows="2" maxlength="500" placeholder="It is broken. Can you fix it?" bind:value={note}
+    <textarea class="field" rows="1" maxlength="500" placeholder="It is broken. Can you fix it?" bind:value={note}
     ></textarea>
   </label>
-  <label class="check">
-    <input type="checkbox" bind:checked={stepwise} />Replay my actions when the link is opened (needed to reproduce a
-    stalled rollout)
-  </label>
-  {#if fileCount > 0}
+  {#if form === 'link'}
     <label class="check">
-      <input type="checkbox" bind:checked={withFiles} />Include my {counted(fileCount, 'file')}
+      <input type="checkbox" bind:checked={withReplay} />Replay my actions, with deleted objects and earlier values
     </label>
   {/if}
-  {#if faultCount > 0}
+  {#if material?.steps.some(({ faults }) => faults)}
     <label class="check">
-      <input type="checkbox" bind:checked={includeFaults} />Include active faults, such as killed processes and network
-      partitions
+      <input type="checkbox" bind:checked={withFaults} />Include {material.isReplay ? '' : 'active'} faults, such as killed
+      processes and network partitions
     </label>
   {/if}
-  {#if shared}
-    {#if fits}
-      <label class="check">
-        Initial view
-        <select class="field" bind:value={view} onchange={() => (copied = false)}>
-          {#each viewIds.filter((id) => isAvailable(id, features)) as id (id)}
-            <option value={id}>
-              {views[id].title}
-            </option>
-          {/each}
-        </select>
-      </label>
-      <div class="link">
-        <input
-          class="field mono fill-width"
-          aria-label="Link"
-          readonly
-          value={link}
-          bind:this={field}
-          onfocus={() => field?.select()}
-        />
-        <button type="button" class="btn primary" onclick={copy}>
-          <Icon name={copied ? 'check' : 'copy'} size={14} />{copied ? 'Copied' : 'Copy'}
-        </button>
-      </div>
-      <p class="small">
-        {shared.objects} object{shared.objects === 1 ? '' : 's'}{shared.steps > 1 ? ` and ${shared.steps} steps` : ''} in
-        {length}
-        characters.
-        {#if link.length > safeLink}
-          Some chat apps truncate links this long. If so, download it and share the file.
-        {/if}
-      </p>
-      <details>
-        <summary>Embed in a web page</summary>
-        <EmbedCode link={shared.link} {view} />
-      </details>
-    {:else}
-      <p class="small">
-        This is too much for a link, which holds {longestLink.toLocaleString('en')} characters. Download it and share the
-        file ({formatSize(shared.file.size)}){withFiles && fileCount > 0 ? ', or leave out your files' : ''}.
-      </p>
+  {#if copy}
+    {#if scope === 'replay' && !material?.isReplay}
+      <p class="small">Your actions cannot be replayed, so the link holds only the present state.</p>
     {/if}
-    {#if shared.secrets > 0}
-      <p class="warn hstack">
-        <Icon name="warning" size={14} />This shares {counted(shared.secrets, 'Secret')}, including
-        {shared.steps > 1 ? 'current and earlier values' : 'the values'}.
-      </p>
+    <ItemList items={copy.items} onchoose={({ id }, isIncluded) => choices.set(id, isIncluded)} />
+    {#if form === 'file'}
+      <button type="button" class="btn primary" aria-disabled={operation.busy} onclick={save}>Download file</button>
+    {:else if packed}
+      <LinkField link={packed.recipe === recipe ? packed.link : undefined} ondownload={save} />
     {/if}
-    {#if withFiles && logins.length > 0}
-      <p class="warn hstack">
-        <Icon name="warning" size={14} />
-        <span>
-          This shares the credentials in <span translate="no">{logins.join(', ')}</span>. To remove a registry's, run
-          <span translate="no">docker logout</span>.
-        </span>
-      </p>
-    {/if}
-    <details>
-      <summary>Export to another cluster</summary>
-      <p class="small">One manifest with your objects, for kind or any other cluster.</p>
-      <p class="small"><button type="button" class="btn" onclick={exportToCluster}>Download cluster.yaml</button></p>
-      {#if exported}
-        <p class="small">Switch kubectl to that cluster, then run this in the download folder:</p>
-        <code translate="no">{exported.command}</code>
-        {#if exported.needs.length > 0}
-          <p class="small">The target cluster also needs:</p>
-          <ul class="small">
-            {#each exported.needs as need (need)}<li>{need}</li>{/each}
-          </ul>
-        {/if}
-      {:else if exported === null}
-        <p class="small">The cluster has no objects to export.</p>
-      {/if}
-    </details>
   {:else if !errorMessage}
     <p class="small">Reading the cluster…</p>
   {/if}
-  {#if errorMessage}<p class="warn hstack" role="alert">{errorMessage}</p>{/if}
-  <footer>
+  <OperationStatus {operation} />
+  {#if errorMessage}<p class="text-error" role="alert">{errorMessage}</p>{/if}
+  {#if copy}
+    <details>
+      <summary>Export to another cluster</summary>
+      <ExportToCluster />
+    </details>
+  {/if}
+  <p class="small">
+    This is not a backup. For that, open
     <button
       type="button"
-      class="btn"
-      class:primary={shared && !fits}
-      disabled={!shared}
-      onclick={() => shared && download('drydock-shared-without-volumes.sandbox', shared.file)}
+      class="link-btn"
+      onclick={() => {
+        dialogs.shareOpen = false;
+        dialogs.sandboxOpen = true;
+      }}
     >
-      Download without volumes or images
-    </button>
-  </footer>
+      Sandboxes
+    </button> and choose “Back up to a file”.
+  </p>
 </Dialog>
 
 <style>
-  p {
+  p:not(.text-error) {
     color: var(--ink-2);
+  }
+
+  fieldset {
+    gap: 0 20px;
+    margin: 10px 0 0;
+    border: 0;
+    padding: 0;
   }
 
   .link-btn {
@@ -263,7 +175,7 @@
 
   .note {
     display: block;
-    margin: 14px 0 10px;
+    margin-bottom: 8px;
   }
 
   .note span {
@@ -283,49 +195,19 @@
     display: flex;
     align-items: baseline;
     gap: 8px;
-    margin-bottom: 10px;
+    margin-bottom: 8px;
   }
 
-  .link {
-    display: flex;
-    gap: 8px;
-  }
-
-  details {
-    margin-top: 10px;
+  details,
+  .small {
+    margin-top: 8px;
   }
 
   summary {
     cursor: pointer;
   }
 
-  code {
-    display: block;
-    margin-top: 6px;
-    padding: 8px 10px;
-    border-radius: var(--r-s);
-    background: var(--raised);
-    font-size: var(--t-s);
-    overflow-wrap: anywhere;
-  }
-
-  ul {
-    padding-left: 18px;
-    list-style: disc;
-  }
-
   .small {
-    margin-top: 6px;
     font-size: var(--t-s);
-  }
-
-  .warn {
-    gap: 8px;
-    margin-top: 8px;
-    color: var(--waiting);
-  }
-
-  footer {
-    margin-top: 16px;
   }
 </style>

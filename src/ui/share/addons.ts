@@ -5,7 +5,6 @@ import { readState } from '../../addons/manager/state.ts';
 import { listedAddons, withDependencies } from '../../addons/registry.ts';
 import { addonSpecOf } from '../../api/addon-state.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
-import type { RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
 import { sleep } from '../../env/clock.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
@@ -45,14 +44,6 @@ export async function withCurrentAddons(config: ClusterConfig, fetch: KubectlIo[
   return current;
 }
 
-/** False if the steps use the kinds of an add-on that has been disabled since. */
-export function canReplay(steps: RecipeSteps, { addons = [] }: ClusterConfig): boolean {
-  const text = JSON.stringify(steps);
-  const usesGroup = (group: string) => text.includes(`apiVersion: ${group}/`);
-  const disabled = listedAddons.filter(({ name }) => !addons.includes(name));
-  return !disabled.some(({ kinds = {} }) => Object.keys(kinds).some(usesGroup));
-}
-
 /** Waits for a new cluster's add-ons. Resolves with the error, or ''. */
 export function addonsReady(
   { addons = [] }: ClusterConfig,
@@ -62,13 +53,12 @@ export function addonsReady(
   return waitForAddons(addonClient(fetch), withDependencies(addons), ['Ready'], options).then(() => '', messageOf);
 }
 
-/** The states to apply in order, of which the last is `state`, and the objects to delete afterwards. */
+/** The earlier versions that add-ons need of objects in `state`, and the objects to delete afterwards. */
 export async function addonHistory(state: KubeObject[], fetch: KubectlIo['fetch']) {
   const used = addonLinkSteps.filter(({ apiVersion }) => state.some((object) => object.apiVersion === apiVersion));
   const histories = await Promise.all(used.map(async ({ load }) => (await loadModule(load)).history(state, fetch)));
-  const versions = new Map(histories.flatMap((each) => each.versions));
-  const versionCounts = [...versions.values()].map((each) => each.length);
-  const length = 1 + Math.max(0, ...versionCounts);
-  const states = Array.from({ length }, (_, i) => state.map((object) => versions.get(object)?.[i] ?? object));
-  return { states, placeholders: histories.flatMap((each) => each.placeholders) };
+  return {
+    versions: histories.flatMap((each) => each.versions),
+    placeholders: histories.flatMap((each) => each.placeholders),
+  };
 }

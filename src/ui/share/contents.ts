@@ -5,12 +5,11 @@ import { resultsInFile, resultsSetting } from '../../cluster/storage/learner/exa
 import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
 import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
 import { sizeOfDisks } from '../../cluster/storage/sandbox-file/process-disks.ts';
-import { type DataIndex, type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
+import { type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
 import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-import type { FaultState, SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { DataIndex, FaultState, SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
-import type { FileEntry } from '../../files/archive.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
 import { isPractice, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
 import { formatMegabytes, formatSize } from '../../lib/encoding/bytes.ts';
@@ -33,12 +32,16 @@ export function omissionsOf(sandbox: SandboxContent | SandboxRecipe, origin: Ori
   const isSnapshot = 'kept' in sandbox;
   const isFork = origin === 'fork';
   const hasProcessDisks = 'processDisks' in sandbox;
-  const data = isSnapshot ? sandbox.data : undefined;
+  const { data } = sandbox;
 
   const omitted: string[] = [];
   if (data?.disks === undefined) {
     omitted.push('The contents of PersistentVolumes and volume snapshots. Volumes start empty.');
     omitted.push('Files on nodes, including hostPath volumes, static pod manifests and kubeadm upgrades.');
+  } else if (!isSnapshot) {
+    omitted.push(
+      'Volumes, node files and built images that the sender left out, and the contents of volume snapshots.',
+    );
   } else {
     omitted.push('Node files that do not survive a restart, such as those in /tmp, even if mounted as a hostPath.');
   }
@@ -63,7 +66,7 @@ function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
   if (!('kept' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
   const sitting = sittingIn(sandbox);
   const omitted: string[] = [];
-  if (!(resultsSetting in sandbox.kept)) omitted.push('Exam results.');
+  if (!(resultsSetting in sandbox.kept)) omitted.push('Exam results, and progress in other lessons.');
   if (sitting?.isMarked === false && !sitting.paper) {
     omitted.push(
       'Its unfinished exam paper, which cannot be marked here. Save the file again with this version of Drydock.',
@@ -96,7 +99,7 @@ function contentsOfData({ disks = [], blobs, images }: DataIndex): string[] {
   const names = listed(images.map(({ name }) => name));
   const sentences: string[] = [];
   if (disks.length > 0) {
-    sentences.push(`It includes ${formatMegabytes(sizeOfData({ disks }))} of volumes, snapshots and node files.`);
+    sentences.push(`It includes ${formatMegabytes(sizeOfData({ disks }))} of volumes and node files.`);
   }
   if (images.length > 0) {
     const size = formatMegabytes(sizeOfData({ blobs }));
@@ -165,8 +168,8 @@ function describeWrites(applied: string[], removed: string[], existing: Readonly
 }
 
 function contentsOfRecipe(recipe: SandboxRecipe): string[] {
-  const { config, manifests, faults, actions = [] } = recipe;
-  const sentences = [...contentsOfConfig(config), ...contentsOfFiles(recipe)];
+  const { config, manifests, faults, actions = [], data } = recipe;
+  const sentences = [...contentsOfConfig(config), ...(data ? contentsOfData(data) : []), ...contentsOfFiles(recipe)];
   const objects = objectsIn(manifests);
   sentences.push(...listSentence('It creates', 'object', objects.map(nameOf)));
   let activeFaults = describeFaults(faults);
@@ -217,24 +220,6 @@ export function mainObjectOf(recipe: SandboxRecipe): string | undefined {
   return main && nameOf(main);
 }
 
-/** How many objects a recipe makes or changes, and how many of them are Secrets. */
-export function countObjects(recipe: SandboxRecipe): { objects: number; secrets: number } {
-  const all = appliedObjects(recipe);
-  const namespaceOf = ({ metadata }: Loose) => (isObject(metadata) ? metadata['namespace'] : '');
-  const byIdentity = new Map(all.map((object) => [`${nameOf(object)} ${namespaceOf(object)}`, object]));
-  const distinct = [...byIdentity.values()];
-  return { objects: distinct.length, secrets: distinct.filter(({ kind }) => kind === 'Secret').length };
-}
-
-const credentialField = /"(auth|password)":\s*"/;
-
-/** The files in which `docker login` has stored a password. Any folder counts, because of $DOCKER_CONFIG. */
-export const loginFiles = (entries: readonly FileEntry[]): string[] =>
-  entries
-    .filter(({ path }) => path.endsWith('/config.json'))
-    .filter(({ content }) => credentialField.test(new TextDecoder().decode(content)))
-    .map(({ path }) => editorNameOf(path));
-
 function describeProcessFaults(name: string, { frozen, delay, loss, skew, diskFull }: ProcessFaults): string[] {
   const phrases: string[] = [];
   if (frozen) phrases.push(`freezes ${name}`);
@@ -261,7 +246,7 @@ export function describeFaults({ killed, cuts, troubles = {}, router = {} }: Fau
   ];
 }
 
-function objectsIn(manifests: string): Loose[] {
+export function objectsIn(manifests: string): Loose[] {
   const documents = parseAllDocuments(manifests);
   const limit = exceededLimit(documents);
   if (limit) throw new Error(`its manifests cannot be read: ${limit}`);

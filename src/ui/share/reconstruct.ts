@@ -1,134 +1,74 @@
 // Reconstructs the user's actions and faults from old etcd revisions, so that no recording is needed.
 //
-// Invariant: replaying `manifests` and the actions on an empty cluster yields the final objects and faults, even if the
-// history is incomplete.
+// Invariant: replaying the steps on an empty cluster yields the final objects and faults, even if the history is
+// incomplete.
 
 import type { Pod } from '../../api/generated/types.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
-import {
-  type Action,
-  type FaultState,
-  maxActions,
-  type RecipeSteps,
-} from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { type Changes, StateDiffer, stateOf } from '../../kubectl/export/changes.ts';
-import { textOf } from '../../kubectl/export/objects.ts';
+import { type FaultState, maxActions } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { StateDiffer } from '../../kubectl/export/changes.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
-import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
-import type { History, Mark } from '../../trace/history.ts';
-import { addonHistory } from './addons.ts';
-import { describeFaults } from './contents.ts';
-import { headStart, readyPods } from './run-recipe.ts';
-
-export interface HistorySource {
-  /** Its fetch reads the final state. */
-  io: KubectlIo;
-  /** Reads the present, and so any revision. */
-  fetch: KubectlIo['fetch'];
-  history: History;
-  /** The end time, in cluster ms. */
-  until: number;
-  steps?: Instant['steps'];
-  /** The processes and racks that the other cluster will have. */
-  processes: ReadonlySet<string>;
-  /** The zone label that the other cluster's configuration gives a node. */
-  zoneOf?: (node: string) => string | undefined;
-  /** Killing such a process would not reproduce why it was down, because its kubelet restarts it. */
-  isStaticPod?: (process: string) => boolean;
-}
+import { elapsedSince } from '../../lib/async/date-steps.ts';
+import type { Mark } from '../../trace/history.ts';
+import { epsilonMs, faultChanges } from './faults.ts';
+import { presentSteps } from './present.ts';
+import { readyPods } from './run-recipe.ts';
+import { emptyStep, type HistorySource, hasEffect, readState, type Step } from './steps.ts';
 
 /** Writes to different objects within this many cluster ms form one action, as in one Apply. */
 const sameActionMs = 1000;
-/** Subtracted from a time to read the faults just before it. */
-const epsilonMs = 0.001;
-
-/** The final state without its history. */
-export const stateAt = (traces: HistorySource): Promise<RecipeSteps> =>
-  initialSteps(traces, traces.io.fetch, traces.until, new StateDiffer());
-
-/** The steps from an empty cluster to the state that `fetch` reads, with the faults at `time`. */
-async function initialSteps(
-  traces: HistorySource,
-  fetch: KubectlIo['fetch'],
-  time: number,
-  differ: StateDiffer,
-): Promise<RecipeSteps> {
-  const state = await stateOf({ ...traces.io, fetch }, (node) => traces.processes.has(node), traces.zoneOf);
-  const { states, placeholders } = await addonHistory(state, fetch);
-  const [manifests = '', ...updates] = states.map((each) => textOf(differ.to(each).apply));
-  const faults = faultsAt(traces, time);
-  if (updates.length === 0) return { manifests, faults };
-  const actions: Action[] = updates.map((apply) => ({ after: 0, ready: 0, apply }));
-  if (placeholders.length > 0) actions.push({ after: 0, ready: 0, remove: textOf(placeholders) });
-  if (describeFaults(faults).length > 0) actions.push({ after: headStart, ready: 0, faults });
-  return { manifests, faults: { killed: [], cuts: [] }, actions };
-}
 
 /** The steps to the final state, limited by etcd's history and `maxActions`. */
-export async function reconstructSteps(traces: HistorySource): Promise<RecipeSteps> {
-  const { io, history, until, processes } = traces;
+export async function reconstructSteps(source: HistorySource): Promise<Step[]> {
+  const { io, history, until } = source;
   // One action is reserved for the final state.
-  const groups = actionGroupsOf(traces).slice(1 - maxActions);
+  const groups = actionGroupsOf(source).slice(1 - maxActions);
   /** Reads the state just before `time`, or the final state if there is none. */
   const fetchBefore = (time: number | undefined) => {
     const moment = time === undefined ? undefined : history.before(time);
-    return moment ? fetchAt(traces.fetch, moment) : io.fetch;
+    return moment ? fetchAt(source.fetch, moment) : io.fetch;
   };
-  const state = (fetch: KubectlIo['fetch']) => stateOf({ ...io, fetch }, (node) => processes.has(node), traces.zoneOf);
   const [first] = groups;
-  if (!first) return stateAt(traces);
+  if (!first) return presentSteps(source);
 
   const differ = new StateDiffer();
-  const initial = await initialSteps(traces, fetchBefore(first.time), first.time - 1, differ);
-  const actions = [...(initial.actions ?? [])];
+  const start = { ...source, io: { ...io, fetch: fetchBefore(first.time) }, until: first.time - epsilonMs };
+  const steps = await presentSteps(start, differ);
   let last = first.time;
-  const add = async (time: number, fetch: KubectlIo['fetch'], action: Partial<Action>) => {
+  const add = async (time: number, fetch: KubectlIo['fetch'], step: Step) => {
     const { items = [] } = (await (await fetch('/api/v1/pods')).json()) as { items?: Pod[] };
-    actions.push({
-      after: Math.round(elapsedSince(last, { date: time, steps: traces.steps })),
-      ready: readyPods(items),
-      ...action,
-    });
+    const after = Math.round(elapsedSince(last, { date: time, steps: source.steps }));
+    steps.push({ ...step, after, ready: readyPods(items) });
     last = time;
   };
-  for (const [i, { time, marks }] of groups.entries()) {
+  for (const [i, { time, marks, faults }] of groups.entries()) {
     const known = {
       created: marks.flatMap(({ wrote }) => (wrote?.verb === 'create' ? wrote.object : [])),
       deleted: marks.flatMap(({ wrote }) => (wrote?.verb === 'delete' ? wrote.object : [])),
     };
-    let action: Partial<Action>;
-    if (marks.length > 0) {
-      const stateAfterGroup = await state(fetchBefore(groups[i + 1]?.time));
-      action = textsOf(differ.to(stateAfterGroup, known));
-    } else {
-      action = { faults: faultsAt(traces, time) };
-    }
-    if (Object.keys(action).length > 0) await add(time, fetchBefore(time), action);
+    const changes = faults
+      ? { faults }
+      : differ.to((await readState(source, fetchBefore(groups[i + 1]?.time))).objects, known);
+    const step = { ...emptyStep, ...changes };
+    if (hasEffect(step)) await add(time, fetchBefore(time), step);
   }
-  await add(until, io.fetch, textsOf(differ.to(await state(io.fetch))));
-  return differ.isIncomplete || actions.length > maxActions ? stateAt(traces) : { ...initial, actions };
+  await add(until, io.fetch, { ...emptyStep, ...differ.to((await readState(source)).objects) });
+  return differ.isIncomplete || steps.length - 1 > maxActions ? presentSteps(source) : steps;
 }
 
-const textsOf = ({ apply, remove }: Changes): Partial<Action> => ({
-  ...(apply.length > 0 && { apply: textOf(apply) }),
-  ...(remove.length > 0 && { remove: textOf(remove) }),
-});
-
-/** A group of the user's writes or, without any, a change of faults. */
+/** A group of the user's writes, or a change of faults. */
 interface ActionGroup {
   time: number;
   marks: Mark[];
+  faults?: FaultState;
 }
 
-function actionGroupsOf(traces: HistorySource): ActionGroup[] {
-  const { history, until } = traces;
+function actionGroupsOf(source: HistorySource): ActionGroup[] {
+  const { history, until } = source;
   const within = ({ time }: { time: number }) => time <= until && history.before(time) !== undefined;
-  const faultChanges = history.processStates.filter(
-    ({ time }) => JSON.stringify(faultsAt(traces, time)) !== JSON.stringify(faultsAt(traces, time - epsilonMs)),
-  );
   const all: ActionGroup[] = [
     ...history.marks.filter(({ kind }) => kind === 'you').map((mark) => ({ time: mark.time, marks: [mark] })),
-    ...faultChanges.map(({ time }) => ({ time, marks: [] })),
+    ...faultChanges(source).map((change) => ({ ...change, marks: [] })),
   ];
   const groups: ActionGroup[] = [];
   for (const group of all.filter(within).sort((a, b) => a.time - b.time)) {
@@ -151,18 +91,4 @@ function joinsAction(mark: Mark, others: readonly Mark[]): boolean {
     isOfNode(mark) === isOfNode(newest) &&
     !others.some((other) => objectKey(other) === objectKey(mark))
   );
-}
-
-function faultsAt({ history, processes, isStaticPod }: HistorySource, time: number): FaultState {
-  const states = history.processStatesAt(time);
-  const { down = [], troubles = {}, router = {} } = states ?? {};
-  // History from earlier releases has no `cuts`.
-  const cuts = states?.cuts ?? states?.cut.map((a) => ({ a, b: '*' })) ?? [];
-  const faulty = Object.entries(troubles).filter(([name]) => processes.has(name));
-  return {
-    killed: down.filter((name) => processes.has(name) && !isStaticPod?.(name)),
-    cuts: cuts.filter(({ a, b }) => [a, b].every((end) => end === '*' || processes.has(end))),
-    ...(faulty.length > 0 && { troubles: Object.fromEntries(faulty) }),
-    ...(Object.keys(router).length > 0 && { router }),
-  };
 }

@@ -12,8 +12,9 @@ import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
+import type { KubeObject } from '../../kubectl/object.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 import { collect, type KubectlModule } from '../state/kubectl.ts';
 import { describeFaults } from './contents.ts';
@@ -33,7 +34,9 @@ const evictionTimeout = 420_000;
 /** In ms of dilated time, which also runs while the cluster is paused. */
 const pollInterval = 400;
 /** Cluster ms allowed for scheduling pods before a fault is injected. */
-export const headStart = 10_000;
+const headStart = 10_000;
+
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** Requests are not replayed, so the pods that they caused would never appear. */
 const scalesWithRequests = ({ metadata }: Pod) =>
@@ -89,6 +92,7 @@ export async function runAction(context: RecipeContext, action: Action): Promise
   const hasActiveFaults = describeFaults(activeFaults(context.cluster)).length > 0;
   if (hasActiveFaults && remainingDelay() > 0) await clock.fastForward(remainingDelay());
   if (faults) setFaults(context.cluster, faults);
+  if (apply) await recordBaseline(context, apply);
   const errors = [
     apply && (await runWithRetries(context, ['apply', '--force', '--timeout=45s'], apply)),
     remove && (await runWithRetries(context, ['delete', '--wait=false', '--ignore-not-found'], remove)),
@@ -129,16 +133,35 @@ function setFaults(cluster: RecipeContext['cluster'], { killed, cuts, troubles =
   faults.setRouter(router);
 }
 
-/** Retries kubectl until it succeeds or times out. Returns the last error, or ''. */
-async function runWithRetries(context: RecipeContext, command: readonly string[], manifests: string): Promise<string> {
+function kubectl(context: RecipeContext, command: readonly string[], manifests: string) {
   const name = 'shared.yaml';
   const io = { ...context.io, files: { read: async () => manifests, list: async () => [name] } };
+  return collect((all) => context.kubectlModule.runKubectl([...command, '-f', name], all), io).catch((error) => ({
+    exitCode: 1,
+    stdout: '',
+    stderr: messageOf(error),
+  }));
+}
+
+/**
+ * A recipe's manifests are whole: they omit only defaults. But kubectl resets an omitted field only if it has applied
+ * that field before. So an object that the cluster created itself, such as CoreDNS, is first applied as it is.
+ */
+async function recordBaseline(context: RecipeContext, manifests: string): Promise<void> {
+  const { stdout } = await kubectl(context, ['get', '--ignore-not-found', '--output=json'], manifests);
+  const found = attempt(() => JSON.parse(stdout));
+  const existing: KubeObject[] = found ? (found.items ?? [found]) : [];
+  const unapplied = existing.filter(({ metadata }) => !metadata.annotations?.[lastApplied]);
+  if (unapplied.length === 0) return;
+  const { baselineOf } = await loadModule(() => import('../../kubectl/export/changes.ts'));
+  await kubectl(context, ['apply'], baselineOf(unapplied));
+}
+
+/** Retries kubectl until it succeeds or times out. Returns the last error, or ''. */
+async function runWithRetries(context: RecipeContext, command: readonly string[], manifests: string): Promise<string> {
   let lastError = '';
   await until(context, dependencyTimeout, async () => {
-    const { exitCode, stderr } = await collect(
-      (all) => context.kubectlModule.runKubectl([...command, '-f', name], all),
-      io,
-    ).catch((error) => ({ exitCode: 1, stderr: messageOf(error) }));
+    const { exitCode, stderr } = await kubectl(context, command, manifests);
     lastError = exitCode === 0 ? '' : stderr.trim();
     // An earlier object of the same name may still be terminating.
     return exitCode === 0 && !stderr.includes('currently being deleted');

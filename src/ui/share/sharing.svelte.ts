@@ -1,25 +1,18 @@
-// State for sharing and opening sandboxes, including the setup that continues after the page reloads.
+// State for opening sandboxes, including the setup that continues after the page reloads.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { faultTargets, shareableConfig } from '../../cluster/config/config.ts';
 import { isBackup } from '../../cluster/storage/backup/magic.ts';
-import type { RecipeSteps, SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
-import type { StoredSeed } from '../../cluster/storage/sandboxes/stored-config.ts';
+import type { RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
-import { rewindOf } from '../rewind/rewind.svelte.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
 import { readStored, removeStored, writeStored } from '../state/local-storage.ts';
 import type { Origin } from './contents.ts';
-import { linkTo, removeLinkFromUrl, sandboxIn } from './link.ts';
+import { removeLinkFromUrl, sandboxIn } from './link.ts';
 import type { Offer } from './offer.ts';
 
-type Dependencies = Pick<
-  Features,
-  'clock' | 'commands' | 'connection' | 'dialogs' | 'faults' | 'files' | 'lists' | 'traffic'
->;
+type Dependencies = Pick<Features, 'commands' | 'connection' | 'dialogs'>;
 
 interface Arriving extends RecipeSteps {
   note: string;
@@ -73,50 +66,6 @@ export class Sharing {
     this.offered = undefined;
     this.refused = '';
     removeLinkFromUrl();
-  }
-
-  /**
-   * A recipe that recreates the displayed state and its faults, without files. `stepwise` includes the user's actions.
-   */
-  async recipe(stepwise: boolean): Promise<SandboxRecipe> {
-    const page = this.#page;
-    const { cluster, past } = page.connection;
-    if (!cluster) throw new Error('the cluster is still starting');
-    if (cluster.config.kubeadm?.bare) {
-      if (!page.connection.awaitsInit)
-        throw new Error(
-          'A link cannot hold a cluster that you built with kubeadm. Save it to a file in Sandboxes instead.',
-        );
-      return { note: '', config: cluster.config, files: {}, manifests: '', faults: { killed: [], cuts: [] } };
-    }
-    const { reconstructSteps, stateAt } = await import('./reconstruct.ts');
-    const { canReplay, withCurrentAddons } = await import('./addons.ts');
-    const config = await withCurrentAddons(shareableConfig(cluster.config), page.commands.kubectlIo(past?.fetch).fetch);
-    const traces = {
-      io: { ...page.commands.kubectlIo(past?.fetch), stdout: () => {}, stderr: () => {} },
-      fetch: page.commands.kubectlIo().fetch,
-      history: rewindOf(page).history,
-      until: past?.time ?? cluster.clock.now(),
-      steps: cluster.clock.timeSync?.steps,
-      processes: faultTargets(config),
-      zoneOf: (node: string) => config.racks?.find(({ name }) => name === page.faults.rackOf(node))?.zone,
-      isStaticPod: (name: string) => page.connection.nodeOf(name) !== undefined,
-    };
-    // etcd may compact a revision at any time.
-    const steps = stepwise ? await reconstructSteps(traces).catch(() => undefined) : undefined;
-    const recipeSteps = steps && canReplay(steps, config) ? steps : await stateAt(traces);
-    const seed = readStored<StoredSeed | undefined>('seed', undefined)?.seed;
-    return {
-      note: '',
-      config,
-      files: {},
-      ...recipeSteps,
-      ...(seed !== undefined && { seed }),
-    };
-  }
-
-  async linkTo(file: Blob): Promise<string> {
-    return linkTo(file, sandboxUrl(undefined));
   }
 
   /** Runs the opened sandbox's recipe, or the rest of it after a reload or a move to this tab. */

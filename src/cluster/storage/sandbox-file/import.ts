@@ -174,9 +174,9 @@ export async function importSandbox(
 ): Promise<Sandbox> {
   const saved = await unpackSandbox(file);
   const content = 'kept' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
-  const data = 'kept' in content ? content.data : undefined;
+  const { data } = content;
   if (forkOf) keepSandbox(forkOf.id);
-  const ownSize = 'kept' in content ? sizeOfDisks(content.processDisks) + sizeOfData(data ?? {}) : 0;
+  const ownSize = sizeOfData(data ?? {}) + ('kept' in content ? sizeOfDisks(content.processDisks) : 0);
   const inheritedSize = forkOf ? await sizeOfInherited(forkOf.id, data) : 0;
   await checkSpace(ownSize + inheritedSize);
   const paper = sittingIn(content)?.paper;

@@ -2,6 +2,7 @@
 // browser's storage and written back to it.
 
 import { chunkSize } from '../../../env/block-store.ts';
+import type { DiskCopy } from '../../../env/disk-copy.ts';
 import { exportDisks, openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk, readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { BlobCache, type LoadedImage } from '../../../image-store/blob-cache.ts';
@@ -9,7 +10,8 @@ import { verifyDigest } from '../../../image-store/bundled-registry.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { imageDiskOf, volumesOf } from '../names.ts';
-import { type DataIndex, readSandboxData, sizeOfData } from './sandbox-file.ts';
+import { readSandboxData, sizeOfData } from './sandbox-file.ts';
+import type { DataIndex } from './sandbox-recipe.ts';
 
 export interface ExportedData {
   index: DataIndex;
@@ -32,25 +34,29 @@ async function readImageStore(id: string): Promise<BlobCache> {
   return new BlobCache({ ...disk, get });
 }
 
-/** The disks whose databases begin with `volumes`. */
-export async function exportVolumes(volumes: string): Promise<ExportedData> {
-  const disks = await exportDisks(volumes);
+const noImages: ExportedData = { index: { blobs: [], images: [] }, bytes: new Blob() };
+
+export function dataOf(disks: readonly DiskCopy[], images = noImages): ExportedData {
   return {
-    index: { disks: disks.map(({ name, extents }) => ({ name, extents })), blobs: [], images: [] },
-    bytes: new Blob(disks.map(({ bytes }) => bytes)),
+    index: { disks: disks.map(({ name, extents }) => ({ name, extents })), ...images.index },
+    bytes: new Blob([...disks.map(({ bytes }) => bytes), images.bytes]),
   };
 }
 
+/** The disks whose databases begin with `volumes`. */
+export const exportVolumes = async (volumes: string): Promise<ExportedData> => dataOf(await exportDisks(volumes));
+
 /** A sandbox's disks and imported images. */
 export async function exportData(id: string, volumes: string, options: TransferOptions): Promise<ExportedData> {
-  const disks = await exportVolumes(volumes);
-  const images = await exportImages(id, [], options);
-  return { index: { ...disks.index, ...images.index }, bytes: new Blob([disks.bytes, images.bytes]) };
+  const disks = await exportDisks(volumes);
+  return dataOf(disks, await exportImages(id, await listImages(id, options), options));
 }
 
 /** Copies the imported images of another sandbox, except those whose names are taken. */
 export async function inheritImages(from: string, id: string): Promise<void> {
-  await copyData(await exportImages(from, await imageStore(id).loaded(), {}), id, {});
+  const taken = new Set((await imageStore(id).loaded()).map(({ name }) => name));
+  const wanted = (await listImages(from)).filter(({ name }) => !taken.has(name));
+  await copyData(await exportImages(from, wanted, {}), id, {});
 }
 
 /** The bytes that `inheritImages` adds to a sandbox that has the images of `own`. */
@@ -68,13 +74,20 @@ export async function sizeOfInherited(from: string, own: DataIndex | undefined):
   return [...sizes.values()].reduce((sum, size) => sum + size, 0);
 }
 
-async function exportImages(id: string, except: LoadedImage[], { onWarning }: TransferOptions): Promise<ExportedData> {
-  const store = await readImageStore(id);
-  const source = store.source();
-  const wanted = await store.loadedExcept(except.map(({ name }) => name)).catch((error) => {
+/** The built and imported images that have a name. */
+export async function listImages(id: string, { onWarning }: TransferOptions = {}): Promise<LoadedImage[]> {
+  return (await readImageStore(id)).loadedExcept([]).catch((error) => {
     onWarning?.(`No images are in the file: ${messageOf(error)}.`);
     return [];
   });
+}
+
+export async function exportImages(
+  id: string,
+  wanted: readonly LoadedImage[],
+  { onWarning }: TransferOptions,
+): Promise<ExportedData> {
+  const source = (await readImageStore(id)).source();
   const images: LoadedImage[] = [];
   const blobs = new Map<string, Blob>();
   for (const image of wanted) {

@@ -24,13 +24,25 @@ test('files of format 1 stay readable', async () => {
   expect(JSON.parse(new TextDecoder().decode(written))).toEqual({ kind: 'DrydockSandbox', format: 1, ...content });
 });
 
+test('a recipe has format 13 only if it has volumes or images', async () => {
+  const faults = { killed: [], cuts: [] };
+  const plain: SandboxRecipe = { note: '', config: defaultClusterConfig, files: {}, manifests: '', faults };
+  const data = { disks: [{ name: 'pvc-1', extents: [[0, 4] as [number, number]] }], blobs: [], images: [] };
+  const file = await packSandbox({ ...plain, data }, new Blob(['disk']));
+  expect(await unpackSandbox(file)).toEqual({ ...plain, data });
+  await readSandboxData(file, async (take) => expect(await take(4)).toEqual(toBytes('disk')));
+  const textOf = async (blob: Blob) => new TextDecoder().decode(await gunzip(new Uint8Array(await blob.arrayBuffer())));
+  expect(await textOf(file)).toContain('"format":13,');
+  expect(await textOf(await packSandbox(plain))).toContain('"format":2,');
+});
+
 test.each([
   ['a text', new Blob(['apiVersion: v1']), /not a Drydock sandbox file, or it is damaged/],
   ['half a file', async () => (await packSandbox(content)).slice(0, 60), /damaged/],
   ['nothing', new Blob([]), /not a Drydock sandbox/],
   ['another program’s file', () => pack({ kind: 'Save' }), /not a Drydock sandbox/],
   ['JSON that is no object', () => pack(null), /not a Drydock sandbox/],
-  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 13 }), /newer version/],
+  ['a later format', () => pack({ kind: 'DrydockSandbox', format: 14 }), /newer version/],
   [
     'a negative extent',
     () => packSandbox({ ...content, data: { disks: [{ name: 'a', extents: [[-1, 1]] }], blobs: [], images: [] } }),

@@ -5,10 +5,8 @@
 // Invariant: what one version writes every later one reads. A change that older ones could not read raises `format`;
 // each content is written in the oldest format that can hold it.
 
-import type { Extent } from '../../../env/block-store.ts';
 import type { FileEntry } from '../../../files/archive.ts';
 import type { TrashEntry } from '../../../files/trash-view.ts';
-import type { LoadedImage } from '../../../image-store/blob-cache.ts';
 import { StreamReader } from '../../../lib/async/stream-reader.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -22,6 +20,7 @@ import { checkFiles, fileIndexOf, readFiles } from './file-index.ts';
 import type { ProcessDisks } from './process-disks.ts';
 import {
   DamagedSandboxError,
+  type DataIndex,
   damagedSandboxError,
   type Fields,
   isSize,
@@ -52,14 +51,6 @@ export interface SandboxContent {
   trash?: TrashEntry[];
 }
 
-/** Lists the bytes that follow those of the files, process disks and trash: the extents of each disk, then the blobs. */
-export interface DataIndex {
-  /** Omitted if the disks stayed in the browser. */
-  disks?: { name: string; extents: Extent[] }[];
-  blobs: { digest: string; size: number }[];
-  images: LoadedImage[];
-}
-
 export function sizeOfData({ disks = [], blobs = [] }: Partial<DataIndex>): number {
   let total = 0;
   for (const { extents } of disks) {
@@ -70,7 +61,7 @@ export function sizeOfData({ disks = [], blobs = [] }: Partial<DataIndex>): numb
 }
 
 const kind = 'DrydockSandbox';
-const format = 12;
+const format = 13;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
@@ -78,6 +69,7 @@ const sliceSize = 512 * 1024;
 
 /** The oldest format that can hold the content. Each test is for a feature that its format introduced. */
 function formatOf(content: SandboxContent | SandboxRecipe): number {
+  if (!('kept' in content) && content.data) return 13;
   const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
   // A stored configuration has not been validated.
   if (config.nodes?.some(({ name, capacity }) => name !== undefined || capacity !== undefined)) return 12;
@@ -214,7 +206,8 @@ export function readSandboxData(file: Blob, read: (take: Take) => Promise<void>)
 export function unpackSandbox(file: Blob): Promise<SandboxContent | SandboxRecipe> {
   return openFile(file, async ({ fields, hasState, entries, processDisks, trash, end }) => {
     const content = await (hasState ? readContent(fields, processDisks) : readRecipe(fields));
-    if (!('data' in content) || sizeOfData(content.data ?? {}) === 0) await end();
+    if (fields['data'] !== undefined) content.data = readIndex(fields['data']);
+    if (sizeOfData(content.data ?? {}) === 0) await end();
     checkFiles(entries, namedFilesOf(content));
     return { ...content, ...(entries.length > 0 && { entries }), ...(trash.length > 0 && { trash }) };
   });
@@ -237,7 +230,7 @@ function readIndex(index: unknown): DataIndex {
 }
 
 async function readContent(fields: Fields, processDisks: ProcessDisks | undefined): Promise<SandboxContent> {
-  const { now, kept, store, staticPods, data, owner } = fields;
+  const { now, kept, store, staticPods, owner } = fields;
   const hasObjects = store === undefined ? processDisks !== undefined : typeof store === 'string';
   if (typeof now !== 'number' || !hasObjects || !isStringMap(kept)) throw damagedSandboxError();
   // Pending steps belong in a recipe, which shows them before it is opened.
@@ -247,7 +240,6 @@ async function readContent(fields: Fields, processDisks: ProcessDisks | undefine
   const content: SandboxContent = { now, kept: settings, ...(processDisks && { processDisks }) };
   if (typeof store === 'string') content.store = store;
   if (typeof owner === 'string') content.owner = owner;
-  if (data !== undefined) content.data = readIndex(data);
   if (staticPods === undefined) return content;
   if (!isObject(staticPods) || !Object.values(staticPods).every(isStringMap)) throw damagedSandboxError();
   return { ...content, staticPods: staticPods as Record<string, Record<string, string>> };

@@ -1,7 +1,9 @@
 // A recipe that recreates a sandbox: configuration, initial state and actions. It comes from links, so it is untrusted.
 
+import type { Extent } from '../../../env/block-store.ts';
 import type { ProcessFaults } from '../../../env/process-faults.ts';
 import type { FileEntry } from '../../../files/archive.ts';
+import type { LoadedImage } from '../../../image-store/blob-cache.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { type RouterFaults, readRouterFaults } from '../../../network/underlay.ts';
@@ -47,6 +49,16 @@ export interface SandboxRecipe {
   actions?: Action[];
   /** Determines generated names, Service IP addresses and scheduler tie-breaks. */
   seed?: number;
+  /** The volumes and images of a shared file. */
+  data?: DataIndex;
+}
+
+/** Lists the bytes that follow those of the files, process disks and trash: the extents of each disk, then the blobs. */
+export interface DataIndex {
+  /** Omitted if the disks stayed in the browser. */
+  disks?: { name: string; extents: Extent[] }[];
+  blobs: { digest: string; size: number }[];
+  images: LoadedImage[];
 }
 
 /** The parts of a recipe that apply to the running cluster. */

@@ -58,7 +58,7 @@ export async function history(state: KubeObject[], fetch: Fetch): ReturnType<Lin
     if (!anyRevision) return [];
     if (generation > maxGenerations)
       throw new Error(
-        `${owner.kind} ${name} has had more than ${maxGenerations} Revisions: save the sandbox to a file`,
+        `${owner.kind} ${name} has had more than ${maxGenerations} Revisions. Only a backup of the sandbox can hold it`,
       );
     return Array.from({ length: generation - 1 }, (_, i) => {
       const number = String(i + 1);

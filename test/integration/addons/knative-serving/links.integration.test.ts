@@ -4,8 +4,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { exportManifests } from '../../../../src/kubectl/export/manifests.ts';
 import * as kubectlModule from '../../../../src/kubectl/index.ts';
 import { History } from '../../../../src/trace/history.ts';
-import { stateAt } from '../../../../src/ui/share/reconstruct.ts';
+import { presentSteps } from '../../../../src/ui/share/present.ts';
 import { actionsOf, runAction } from '../../../../src/ui/share/run-recipe.ts';
+import { recipeStepsOf } from '../../../../src/ui/share/steps.ts';
 import { startAddonCluster } from '../../support/index.ts';
 
 test('each Revision keeps its name and its code', { timeout: 400_000 }, async () => {
@@ -20,7 +21,7 @@ test('each Revision keeps its name and its code', { timeout: 400_000 }, async ()
   const before = await revisions();
   const io = { ...c.io, stdout() {}, stderr() {} };
   const source = { io, fetch: io.fetch, history: new History(), until: c.now(), processes: new Set<string>() };
-  const steps = await c.run(stateAt(source));
+  const steps = recipeStepsOf(await c.run(presentSteps(source)));
   expect((await c.run(exportManifests(io, []))).needs.join()).toContain('the Revision hello-00001');
 
   await c.ok('addons disable knative-serving --delete-resources && addons enable knative-serving');
