@@ -6,6 +6,7 @@ import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
 import { currentSandbox, requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
 import { type Settings, settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
 import { configKey, storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
+import { mayTakeFiles } from '../../cluster/storage/sandboxes/trust.ts';
 import { settingPrefix } from '../../cluster/storage/stores.ts';
 import type { FileTree } from '../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../files/path.ts';
@@ -18,8 +19,8 @@ import { hostIn, type LessonName } from './stored.ts';
 
 export interface FormerWork {
   sandbox: Sandbox;
-  /** The current sandbox has not been given the lesson's files. */
-  isNewHere: boolean;
+  /** The current sandbox has not been given the lesson's files, and may take them from there. */
+  takesFiles: boolean;
   /** Only the image substitutions differ, so the lesson can continue there. */
   canContinue: boolean;
   /** The lesson's files were copied from there into this sandbox. */
@@ -43,7 +44,8 @@ export async function findFormerWork(lesson: LessonName, plan: ClusterPlan): Pro
   if (!sandbox) return undefined;
   // if the comparison fails, the learner is still told where the work is
   const canContinue = await differsOnlyInImages(sandbox, lesson.id, plan).catch(() => false);
-  return { sandbox, canContinue, isNewHere: !hostIn(currentSandbox.id).recall('lesson-files') };
+  const hasFiles = Boolean(hostIn(currentSandbox.id).recall('lesson-files'));
+  return { sandbox, canContinue, takesFiles: !hasFiles && mayTakeFiles(currentSandbox, sandbox) };
 }
 
 /** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */

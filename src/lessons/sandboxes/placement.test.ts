@@ -20,6 +20,7 @@ import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { returnHome } from '../../cluster/storage/testing/return-home.ts';
 import { lessonStash } from '../../files/path.ts';
 import { LessonRecord } from '../progress/record.ts';
+import { findFormerWork } from './former-work.ts';
 import { chooseCopy, ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
 import { bringBackAttempt, earlierAttempts, moveToOwnSandbox, resetLesson } from './reset.ts';
 import { hostIn, isSharedByLessons, recordIn } from './stored.ts';
@@ -214,6 +215,20 @@ test('a lesson in a shared sandbox is found from anywhere if the one that it was
   take('drydock', 'a').update(() => ({ sandbox: 'sandbox-deleted' }));
   redirectTo(await ensureLessonSandbox({ ...lesson, id: 'rbac' }, { ...plan, owner: 'rbac@course' }));
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'drydock' });
+});
+
+test.each([false, true])('a sandbox that gets the files of another also gets its mark: %s', async (foreign) => {
+  list('sandbox-file', { foreign });
+  const record = take('sandbox-file', 'a');
+  record.setState({ cleared: true });
+  redirectTo('drydock');
+  expect((await findFormerWork(lesson, plan))?.takesFiles).toBe(!foreign);
+  redirectTo(await ensureLessonSandbox(lesson, plan));
+  expect([currentSandbox.foreign, (await findFormerWork(lesson, plan))?.takesFiles]).toEqual([foreign, true]);
+
+  redirectTo('sandbox-file');
+  expect(requireSandbox(await moveToOwnSandbox(lesson, plan)).foreign).toBe(foreign);
+  expect(requireSandbox(await resetLesson(lesson, plan, 10)).foreign).toBe(false);
 });
 
 test('a lesson moves out of a shared sandbox with its progress and files, and can return', async () => {

@@ -8,6 +8,7 @@ import { upgradeProgress } from '../../cluster/storage/learner/progress.ts';
 import { lessonStateKey } from '../../cluster/storage/learner/progress-record.ts';
 import { isLessonSandbox, lessonSlot, othersWorkKey } from '../../cluster/storage/sandboxes/kinds.ts';
 import { currentSandbox, homeSandbox, listSandboxes, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { isForeign } from '../../cluster/storage/sandboxes/trust.ts';
 import { sitePrefix } from '../../cluster/storage/site/course.ts';
 import { currentId, storageId } from '../progress/former-ids.ts';
 import { requiredTasks } from '../progress/revisions.ts';
@@ -88,17 +89,18 @@ export function placeLesson(lesson: PlacedLesson, plan: Plan): Placement {
   return { kind: 'here', hasPassedHere: record.state.passed.length > 0, isCopy };
 }
 
-/** Creates a sandbox for a lesson, and returns its ID. */
+/** Creates a sandbox for a lesson, and returns its ID. It is foreign if the sandbox whose files it will get is. */
 export async function createLessonSandbox(
   { id, source }: LessonName,
   { title, config, owner, scenario }: ClusterPlan,
+  filesFrom?: Sandbox,
 ): Promise<string> {
   const { createSandbox } = await import('../../cluster/storage/index.ts');
   // without an owner, an opened file says that the lesson does not continue in it
   const state = scenario ? {} : { owner };
   const settings = { 'lesson-open': id, 'lesson-shown': true, [lessonStateKey(storageId(id), source)]: state };
   const loginNode = scenario?.loginNode;
-  const foreign = isImportedId(id);
+  const foreign = isImportedId(id) || (filesFrom !== undefined && isForeign(filesFrom));
   return (await createSandbox({ title, config, owner, slot: lessonSlot, loginNode, foreign, settings })).id;
 }
 
@@ -106,7 +108,7 @@ export async function createLessonSandbox(
 export async function ensureLessonSandbox(lesson: PlacedLesson, plan: ClusterPlan): Promise<string> {
   return navigator.locks.request(`${sitePrefix}drydock-lesson/${plan.owner}`, async () => {
     const place = placeLesson(lesson, plan);
-    if (place.kind === 'create') return createLessonSandbox(lesson, plan);
+    if (place.kind === 'create') return createLessonSandbox(lesson, plan, formerSandboxOf(lesson, plan));
     return place.kind === 'switch' ? place.id : currentSandbox.id;
   });
 }

@@ -72,7 +72,7 @@ export async function resetLesson(lesson: LessonName, plan: ClusterPlan, now: nu
 
 /** Continues the attempt in a new sandbox, to which the lesson's files are copied. Returns its ID. */
 export async function moveToOwnSandbox(lesson: LessonName, plan: ClusterPlan): Promise<string> {
-  const sandbox = await createLessonSandbox(lesson, plan);
+  const sandbox = await createLessonSandbox(lesson, plan, currentSandbox);
   await withSandboxFiles({ id: sandbox }, (tree) => copyLessonFiles(lesson.id, currentSandbox, tree));
   archiveAttempt(lesson, currentSandbox.id);
   const { progress } = recordIn(sandbox, lesson);

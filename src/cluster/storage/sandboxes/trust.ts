@@ -23,6 +23,9 @@ export const takesFreeContext = (sandbox: Sandbox): boolean => !isForeign(sandbo
 /** Whether its files and settings may be used beside a real cluster. */
 export const mayShowRealCluster = (sandbox: Sandbox): boolean => !isForeign(sandbox);
 
+/** Whether it may get files from another sandbox unasked. Foreign ones would run with its rights. */
+export const mayTakeFiles = (sandbox: Sandbox, from: Sandbox): boolean => isForeign(sandbox) || !isForeign(from);
+
 /** Whether it needs the reader's approval (host-approvals.ts) to contact a host that is not listed. */
 export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbox) || Boolean(sandbox.loginNode);
 

@@ -253,7 +253,7 @@ export class LessonSession {
       loadFormerWork(),
     ]);
     const former = this.formerWork;
-    const copies = former?.isNewHere && !cluster.readOnly;
+    const copies = former?.takesFiles && !cluster.readOnly;
     // if this fails, the learner is still told where the work is
     const isCopied = copies && (await copyLessonFiles(id, former.sandbox, this.#page.files.tree).catch(() => false));
     if (isCancelled()) return;
