@@ -13,11 +13,11 @@ import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { importData } from '../sandbox-file/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file/sandbox-file.ts';
 import { damagedSandboxError } from '../sandbox-file/sandbox-recipe.ts';
-import { wasImported } from '../sandboxes/earlier-imports.ts';
+import { hasSettingIn, wasImported } from '../sandboxes/earlier-imports.ts';
 import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../sandboxes/list.ts';
 import { storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
-import { settingPrefix, storeOfSetting } from '../stores.ts';
+import { storeOfSetting } from '../stores.ts';
 import { digestOfBlob } from './digest.ts';
 import { type Backup, damagedBackupError, type SavedSandbox } from './file.ts';
 import { learnerData } from './learner.ts';
@@ -71,8 +71,7 @@ async function findUnchanged(
 /** A backup's own marks count only if it is the learner's. */
 function isForeignHere({ entry }: SavedSandbox, { kept }: SandboxContent, { isOthersWork }: RestoreOptions): boolean {
   if (isOthersWork) return true;
-  const hasSetting = (prefix: string) => Object.keys(kept).some((key) => key.startsWith(settingPrefix + prefix));
-  return entry.foreign ?? wasImported(entry, hasSetting);
+  return entry.foreign ?? wasImported(entry, hasSettingIn(kept));
 }
 
 function detailsOf({ entry, version, foreign }: MissingSandbox): NewEntry {

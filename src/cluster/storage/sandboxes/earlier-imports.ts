@@ -1,6 +1,7 @@
 // Releases up to 0.7 stored no mark for foreign content. This derives it from what an import left behind.
 
 import { firstId } from '../names.ts';
+import { settingPrefix } from '../stores.ts';
 import type { Sandbox } from './list.ts';
 
 /** The owner of an imported lesson, or of a paper with imported tasks. */
@@ -12,9 +13,13 @@ const importSettings = ['arriving', 'shared-note', 'foreign', 'exam-foreign', 'l
 /** Storage format 1 opened everything in the first sandbox, with a new set of volumes. */
 const firstSandboxSettings = ['volumes', 'lessons-brought'];
 
+/** The `hasSetting` of a sandbox that is in a file. */
+export const hasSettingIn = (kept: Record<string, string>) => (prefix: string) =>
+  Object.keys(kept).some((key) => key.startsWith(settingPrefix + prefix));
+
 /** Forks and replays count too, because they have a `previous` just as opened files do. */
 export function wasImported(
-  { id, owner = '', source = '', previous }: Omit<Sandbox, 'foreign'>,
+  { id, owner = '', source = '', previous }: Pick<Sandbox, 'id' | 'owner' | 'source' | 'previous'>,
   hasSetting: (prefix: string) => boolean,
 ): boolean {
   if (previous || importedOwner.test(owner) || linkDigest.test(source)) return true;

@@ -8,9 +8,10 @@ import { restoreBackup } from '../backup/restore.ts';
 import { readSandbox } from '../sandbox-file/export.ts';
 import { createSandbox, duplicateSandbox, importSandbox } from '../sandbox-file/import.ts';
 import { stubBrowser } from '../testing/browser.ts';
-import { fileWith, linkWith, writeOldSandbox } from '../testing/profile.ts';
+import { fileWith, linkWith, writeOldSandbox, writeSetAside } from '../testing/profile.ts';
 import { returnHome } from '../testing/return-home.ts';
-import { adoptAsOwn, adoptSandboxes, redirectTo, requireSandbox, type Sandbox } from './list.ts';
+import { adoptAsOwn, adoptSandboxes, listSandboxes, redirectTo, requireSandbox, type Sandbox } from './list.ts';
+import { migrateSetAside } from './migrate.ts';
 import { readSetting, settingsOf, storeSettings } from './settings.ts';
 import { getsLearnerProfile, isForeign, mayRunDotfiles } from './trust.ts';
 
@@ -100,6 +101,12 @@ test('a file that storage format 1 opened in the first sandbox makes that foreig
   await writeOldSandbox('theirs');
   localStorage.setItem('drydock/volumes', '1a2b3c4d');
   expect(isForeign(requireSandbox('drydock'))).toBe(true);
+});
+
+test('a file that storage format 1 opened and then set aside is foreign', async () => {
+  await writeSetAside('theirs');
+  await migrateSetAside();
+  expect(listSandboxes()).toMatchObject([{ title: 'Previous sandbox', foreign: true }]);
 });
 
 test("a foreign sandbox gets the learner's profile and runs dotfiles only once the learner has adopted it", async () => {

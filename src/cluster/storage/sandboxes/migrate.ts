@@ -22,6 +22,7 @@ import { type SandboxContent, sizeOfData } from '../sandbox-file/sandbox-file.ts
 import { entriesOf } from '../sandbox-file/sandbox-files.ts';
 import { siteStorage } from '../site/site-storage.ts';
 import { ifIdle, running } from './access.ts';
+import { hasSettingIn, wasImported } from './earlier-imports.ts';
 import { findSandbox, listSandboxes, type Sandbox, writeEntry } from './list.ts';
 import { readSetAside } from './set-aside.ts';
 import { checkSpace, rethrowNoSpace } from './space.ts';
@@ -60,7 +61,9 @@ async function migrate(): Promise<void> {
     if (!(await matches(sandbox, content, volumes))) throw new Error('the previous sandbox was not copied correctly');
   };
   const existing = listSandboxes().find((each) => each.source === source);
-  const { id } = existing ?? (await addSandbox({ title: 'Previous sandbox', source, foreign: false }, fill));
+  // It was the first sandbox, and may itself have replaced another.
+  const foreign = wasImported({ id: firstId }, hasSettingIn(content.kept));
+  const { id } = existing ?? (await addSandbox({ title: 'Previous sandbox', source, foreign }, fill));
   await mergeProgress(content.kept, id);
   const first = findSandbox(firstId);
   // What replaced it was a link or a file.
