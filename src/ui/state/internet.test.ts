@@ -87,6 +87,12 @@ test.each([
   expect([(await page.web(url)).ok, (await page.fetchRegistry(url)).ok]).toEqual([true, true]);
 });
 
+test("a scenario in someone else's backup gets only the usual registries without a question", async () => {
+  localStorage.setItem('drydock/foreign', 'true');
+  const { hostApprovals } = await openPage({ ...scenario, ...foreign });
+  expect(await hostApprovals.decide('https://ann.github.io/a', true)).toBeUndefined();
+});
+
 test('a decision outlasts a reload, holds for one sandbox, and can be withdrawn', async () => {
   const decisionIn = async (marks: Partial<Sandbox>) =>
     (await openPage(marks)).hostApprovals.decide('https://author.test/', true);

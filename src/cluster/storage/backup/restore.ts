@@ -14,6 +14,7 @@ import { importData } from '../sandbox-file/sandbox-data.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file/sandbox-file.ts';
 import { damagedSandboxError } from '../sandbox-file/sandbox-recipe.ts';
 import { hasSettingIn, wasImported } from '../sandboxes/earlier-imports.ts';
+import { dockerClusterOf } from '../sandboxes/kinds.ts';
 import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../sandboxes/list.ts';
 import { storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
@@ -74,7 +75,7 @@ function isForeignHere({ entry }: SavedSandbox, { kept }: SandboxContent, { isOt
   return entry.foreign ?? wasImported(entry, hasSettingIn(kept));
 }
 
-function detailsOf({ entry, version, foreign }: MissingSandbox): NewEntry {
+function detailsOf({ entry, version, foreign }: MissingSandbox, { isOthersWork }: RestoreOptions): NewEntry {
   const listed = listSandboxes();
   const isTaken = listed.some(({ title }) => title === entry.title);
   let suffix = '';
@@ -83,7 +84,9 @@ function detailsOf({ entry, version, foreign }: MissingSandbox): NewEntry {
   // A slot means its most recently opened sandbox, so a tie must go to the one that is here.
   const isTie = listed.some(({ opened }) => opened === entry.opened);
   const opened = isTie ? entry.opened - 1 : entry.opened;
-  return { ...entry, title: entry.title + suffix, opened, previous: undefined, foreign };
+  // The URL that `drydock up` prints would open it, and give it the nodes and kubectl.
+  const slot = isOthersWork && dockerClusterOf(entry) ? undefined : entry.slot;
+  return { ...entry, title: entry.title + suffix, slot, opened, previous: undefined, foreign };
 }
 
 async function write(
@@ -116,7 +119,7 @@ async function addAll(
     const { size } = saved.file;
     const onProgress = (part: number, whole: number) => options.onProgress?.(done + (size * part) / whole, total);
     onProgress(0, 1);
-    const sandbox = await addSandbox(detailsOf(saved), async (created) => {
+    const sandbox = await addSandbox(detailsOf(saved, options), async (created) => {
       ids.set(saved.entry.id, created.id);
       await write(saved, created, lessons, { ...options, onProgress });
       await addFrom(index + 1, done + size);

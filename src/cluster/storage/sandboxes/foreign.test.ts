@@ -75,6 +75,18 @@ test("the learner's backup keeps its marks, and all sandboxes of someone else's 
   expect(await restoreElsewhere(false)).toEqual({ 'My sandbox': false, Link: true });
 });
 
+test("someone else's backup cannot take the place of the learner's Docker cluster", async () => {
+  const slot = 'docker-0123456789ab';
+  await enterOwn();
+  const backup = await openBackup((await createBackup()).file);
+  for (const { entry } of backup.sandboxes) entry.slot = slot;
+  for (const isOthersWork of [true, false]) {
+    stubBrowser();
+    const { added } = await restoreBackup(backup, { isOthersWork });
+    expect(added.map((each) => each.slot)).toEqual([isOthersWork ? undefined : slot]);
+  }
+});
+
 test.each<[string, boolean, object, string?]>([
   ['an ordinary sandbox', false, {}],
   ['a preset', false, { slot: 'kubeadm', isolated: true }],

@@ -7,6 +7,7 @@ import { type EgressPolicy, isListed, registryDomains, scenarioDomains } from '.
 import { pushTo } from '../../../lib/maps.ts';
 import { currentSandbox } from './list.ts';
 import { readSetting, writeSetting } from './settings.ts';
+import { isAgreedScenario } from './trust.ts';
 
 /** It has the ID, which no author can know, because earlier releases imported every key that they did not know. */
 const settingKey = () => `drydock/hosts/${currentSandbox.id}`;
@@ -33,7 +34,7 @@ export class HostApprovals implements EgressPolicy {
     const url = new URL(href);
     const isAllowed = this.decisions.get(url.host);
     if (isAllowed) return 'approved';
-    const domains = currentSandbox.loginNode ? scenarioDomains : registryDomains;
+    const domains = isAgreedScenario(currentSandbox, readSetting) ? scenarioDomains : registryDomains;
     if (isAnonymousDownload && isListed(domains, url)) return 'restricted';
     return isAllowed === false ? 'denied' : undefined;
   }

@@ -33,8 +33,10 @@ export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbo
 export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;
 
-/** Whether its dotfiles are run. Those of a scenario come from the scripts that the learner has agreed to run there. */
-export function mayRunDotfiles(sandbox: Sandbox, read: typeof readSetting): boolean {
-  const isAgreedScenario = Boolean(sandbox.loginNode) && !read(settingPrefix + othersWorkKey, sandbox.id);
-  return !isForeign(sandbox) || isAgreedScenario;
-}
+/** Whether the learner has agreed to a scenario's scripts and downloads there. Anyone's backup can claim to hold one. */
+export const isAgreedScenario = (sandbox: Sandbox, read: typeof readSetting): boolean =>
+  Boolean(sandbox.loginNode) && !read(settingPrefix + othersWorkKey, sandbox.id);
+
+/** Whether its dotfiles are run. Those of a scenario come from its scripts. */
+export const mayRunDotfiles = (sandbox: Sandbox, read: typeof readSetting): boolean =>
+  !isForeign(sandbox) || isAgreedScenario(sandbox, read);
