@@ -37,6 +37,10 @@ export async function fetchAdmitted(
   onWait?: OnApprovalWait,
 ): Promise<Response> {
   const { method = 'GET', signal = null } = init;
+  // Otherwise, allowing the site's own host would allow every other.
+  const { origin, pathname } = new URL(url);
+  if (origin === location.origin && pathname.endsWith('/fetch'))
+    throw new Error("content from other people may not use the local server's proxy");
   const scope = await admit(policy, url, { isAnonymousDownload: /^(GET|HEAD)$/.test(method), signal, onWait });
   // A page cannot see where a redirect leads before following it. The local server checks each one.
   const sent: RequestInit = scope === 'approved' ? init : { method, signal, redirect: 'error' };

@@ -138,6 +138,14 @@ test('a listed host gets no headers or bodies, and its redirects are not followe
   await expect(post).rejects.toThrow('interrupted');
 });
 
+test("allowing the site's own host does not open its proxy", async () => {
+  const page = await openPage(foreign);
+  page.hostApprovals.set('page.test', true);
+  await expect(page.web('https://page.test/a/../fetch?url=https://author.test/')).rejects.toThrow('may not use');
+  expect(page.fetch).not.toHaveBeenCalled();
+  expect((await page.web('https://page.test/web.yaml')).ok).toBe(true);
+});
+
 test('a name that cannot exist fails without a question', async () => {
   const page = await openPage(foreign);
   await expect(page.fetchRegistry('https://registry.invalid/v2/')).rejects.toThrow('does not exist');
