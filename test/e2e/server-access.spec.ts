@@ -59,6 +59,9 @@ for (const [name, subcommand] of Object.entries({ 'drydock class': ['class'], 'd
       };
       expect(await applyFrom(bareUrl)).toContain('only for browsers that have opened its full link');
       expect(await applyFrom(bareUrl + hash)).toContain('configmap/downloaded created');
+      // Nodes pull images and packages in workers.
+      const download = async (url: string) => (await fetch(`/fetch?url=${url}`)).text();
+      expect(await page.workers()[0]?.evaluate(download, `http://${host}/`)).toBe(configMap);
       expect(page.url()).not.toContain('=');
       expect(await applyFrom(bareUrl)).toContain('configmap/downloaded unchanged');
     } finally {
