@@ -1,7 +1,7 @@
 // Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
 
 import { managerName } from '../../api/addon-state.ts';
-import type { Deployment } from '../../api/generated/types.ts';
+import type { ClusterRole, Deployment } from '../../api/generated/types.ts';
 import { containsFields } from '../../client/equality.ts';
 import { clusterRoles, type RestClient } from '../../client/index.ts';
 import { ignoreNotFound } from '../../client/rest/errors.ts';
@@ -22,13 +22,23 @@ export async function otherInstaller(
   return isOurs ? 'earlier release' : 'user';
 }
 
+/** A program does not start without the permissions that it has gained since. */
+async function legacyRole(client: RestClient, manifest: Manifest): Promise<Manifest> {
+  const live = (await getLive(client, manifest)) as ClusterRole | undefined;
+  const isUnedited = live?.metadata.managedFields?.some(
+    ({ manager, fieldsV1 }) => manager === managerName && Object.hasOwn(fieldsV1 ?? {}, 'f:rules'),
+  );
+  return isUnedited ? ({ ...manifest, rules: live?.rules } as Manifest) : manifest;
+}
+
 /**
  * The manifests to upgrade from. Any difference from the current ones is kept as if it were the user's edit, except
- * for the node selector that kept pods off Docker nodes.
+ * for the node selector that kept pods off Docker nodes, and the rules of a role that the user has not edited.
  */
 export function legacyManifests(client: RestClient, manifests: readonly Manifest[]): Promise<Manifest[]> {
   return Promise.all(
     manifests.map(async (manifest) => {
+      if (manifest.kind === 'ClusterRole') return legacyRole(client, manifest);
       if (manifest.kind !== 'Deployment') return manifest;
       const live = (await getLive(client, manifest)) as Deployment | undefined;
       const base = structuredClone(manifest) as Deployment & Manifest;

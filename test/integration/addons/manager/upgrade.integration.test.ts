@@ -43,6 +43,9 @@ test('objects of earlier releases are adopted, with their edits and deletions', 
   expect(await c.get('cm coredns -n kube-system')).toMatchObject({ data: { Corefile: 'edited' } });
   expect(await ingressObjects()).toBe('deployment.apps/ingress-nginx-controller\n');
   expect(await c.ok('addons list')).toMatch(/coredns +\S+ +Ready.*ingress-nginx +\S+ +NotReady/s);
+  // The fixture's role lacks this, and the controller does not start without it.
+  const controller = 'system:serviceaccount:ingress-nginx:ingress-nginx';
+  expect((await c.sh(`kubectl auth can-i watch configmaps --as=${controller}`)).stdout).toBe('yes\n');
 });
 
 test('a new release changes only what the learner has not', async () => {
