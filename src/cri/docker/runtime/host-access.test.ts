@@ -21,6 +21,8 @@ test.each([
   ['hostNetwork', sandbox({ hostNetwork: true })],
   ['hostIPC', sandbox({ hostIpc: true })],
   ['a hostPort at 0.0.0.0', sandbox(hostPort('0.0.0.0'))],
+  ['a hostPort at 127.1', sandbox(hostPort('127.1'))],
+  ['a hostPort at 127.0.0.01', sandbox(hostPort('127.0.0.01'))],
   ['hostPID', container({ processesOf: 'node' })],
   ['a privileged container', security({ privileged: true })],
   ['the capability ALL', security({ addCapabilities: ['ALL'] })],

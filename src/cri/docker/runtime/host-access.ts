@@ -1,6 +1,7 @@
 // Refuses what would give a pod control of the engine's host, unless the command line allows it. This runs beside the
 // engine, so nothing in the cluster can turn it off. storage/ does the same for volumes.
 
+import { isIPv4 } from 'node:net';
 import { type ContainerConfig, type PodSandboxConfig, RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { hostAccessFlag } from '../settings.ts';
@@ -14,9 +15,10 @@ const confinedCapabilities = new Set([
   ...['IPC_LOCK', 'IPC_OWNER', 'LEASE', 'NET_ADMIN', 'NET_BROADCAST', 'SYS_NICE', 'SYS_PTRACE', 'SYS_RESOURCE'],
 ]);
 
-const loopbackIp = /^127\.|^::1$/;
+/** The API accepts any text as a hostIP. For one that it cannot parse, such as "127.1", Docker 20.10 uses 0.0.0.0. */
+const isLoopbackIp = (ip: string) => ip === '::1' || (isIPv4(ip) && ip.startsWith('127.'));
 
-export const refusal = (what: string, command = 'drydock'): RuntimeError =>
+const refusal = (what: string, command = 'drydock'): RuntimeError =>
   new RuntimeError(
     'PermissionDenied',
     `${what} is refused, because it gives the pod access to the computer that runs Docker: to allow it, add ${hostAccessFlag} to "${command}"`,
@@ -31,7 +33,7 @@ export function checkSandbox(host: Host, { hostNetwork, hostIpc, portMappings = 
   if (hostNetwork) requireHostAccess(host, 'hostNetwork');
   if (hostIpc) requireHostAccess(host, 'hostIPC');
   // With `publish`, every port is on the loopback.
-  const exposed = portMappings.find(({ hostIp }) => hostIp && !loopbackIp.test(hostIp));
+  const exposed = portMappings.find(({ hostIp }) => hostIp && !isLoopbackIp(hostIp));
   if (exposed && !host.settings.publish) requireHostAccess(host, `a hostPort at ${exposed.hostIp}`);
 }
 
