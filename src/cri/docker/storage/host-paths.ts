@@ -77,9 +77,13 @@ async function isPathOfHost(host: DockerHost, volumes: DataVolumes, path: string
   const { nodeIsHost, hostAccess } = host.settings;
   if (isSystemPath(path)) return true;
   if (!nodeIsHost) return false;
-  if (await statOnHost(host, path).catch(ignoreMissing)) return true;
+  const existsOnHost = async (each: string) => each === '/' || (await statOnHost(host, each).catch(ignoreMissing));
+  if (await existsOnHost(path)) return true;
   if (hostAccess !== 'allowed') return false;
-  const inFolder = { root: await volumes.nodeFolder(), volume: '', path };
+  // Creating a path also creates its parents, which would hide those in the node's folder.
+  let firstMissing = path;
+  while (!(await existsOnHost(posix.dirname(firstMissing)))) firstMissing = posix.dirname(firstMissing);
+  const inFolder = { root: await volumes.nodeFolder(), volume: '', path: firstMissing };
   return !(await statInVolume(host, inFolder).catch(ignoreMissing));
 }
 
