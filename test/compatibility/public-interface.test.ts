@@ -59,7 +59,7 @@ test.each([
   ['class --help', `${pageFlags} --erase --new`],
   ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --strict-as-of --timeout'],
   ['grade --help', '--assignment --first-seed --jobs --output --points --stage --timeout --visibility'],
-  ['agent --help', '--docker --docker-log --dry-run --host --port'],
+  ['agent --help', '--allow-host-access --docker --docker-log --dry-run --host --port'],
   ['etcd --help', '--client-port --data-dir --members --recover --restore'],
   [
     'serve --help',
