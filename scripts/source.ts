@@ -29,6 +29,7 @@ const ownPaths = [
     'README.md',
     'CONTRIBUTING.md',
     'SECURITY.md',
+    'CHANGELOG.md',
   ],
   ...['index.html', 'package.json', 'package-lock.json', 'svelte.config.js', 'tsconfig.json', 'vite.config.ts'],
   ...['public/icon.svg', 'public/icon-maskable.svg', 'public/manifest.webmanifest'],

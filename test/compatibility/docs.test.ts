@@ -44,7 +44,7 @@ function resolves(page: string, href: string): boolean {
   return !anchor || tokens(read(target)).some((token) => token.type === 'heading' && slug(token.text) === anchor);
 }
 
-describe.each(['README.md', 'SECURITY.md', ...manual])('%s', (page) => {
+describe.each(['README.md', 'SECURITY.md', 'CHANGELOG.md', ...manual])('%s', (page) => {
   test('relative links and anchors resolve', () => {
     expect(relativeLinks(read(page)).filter((href) => !resolves(page, href))).toEqual([]);
   });

@@ -10,7 +10,7 @@ import { npm, root } from '../../scripts/lib/run.mjs';
 export async function packBuilt(folder) {
   const source = join(folder, 'source');
   await buildCommand(join(source, 'cli'));
-  for (const each of ['package.json', 'README.md', 'LICENSE', 'NOTICE', 'dist', 'types'])
+  for (const each of ['package.json', 'README.md', 'CHANGELOG.md', 'LICENSE', 'NOTICE', 'dist', 'types'])
     copyTree(join(root, each), join(source, each));
   const pack = ['pack', source, '--ignore-scripts', '--loglevel=error', '--pack-destination', folder];
   execFileSync(npm[0], [...npm.slice(1), ...pack], { stdio: ['ignore', 'ignore', 'inherit'] });
