@@ -19,6 +19,19 @@ async function erased(image: Uint8Array<ArrayBuffer>): Promise<Buffer<ArrayBuffe
   return Buffer.from(await (await openDiskCopy(await save()).device.read(0, image.length)).slice().buffer);
 }
 
+/** A folder with files to write to the image `disk`. */
+function workspace() {
+  const cwd = mkdtempSync(join(tmpdir(), 'drydock-ext4-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const name of ['kept', 'old', 'late', 'new']) writeFileSync(join(cwd, name), `${name}-content`.repeat(3000));
+  const run = (command: string, args: string[], input = '') => spawnSync(command, args, { cwd, env, input });
+  const debugfs = (...commands: string[]) => run('debugfs', ['-w', '-f', '-', 'disk'], commands.join('\n'));
+  return { cwd, run, debugfs, readDisk: () => readFileSync(join(cwd, 'disk')) };
+}
+
+const contentsOf = (image: Buffer) =>
+  ['kept', 'old', 'late', 'new', 'torn'].filter((name) => image.includes(`${name}-content`));
+
 for (const [layout, blockSize, features] of [
   ['4 KiB blocks', 4096, '^metadata_csum,uninit_bg'],
   ['1 KiB blocks', 1024, '^metadata_csum,uninit_bg'],
@@ -26,12 +39,7 @@ for (const [layout, blockSize, features] of [
   ['meta groups', 1024, '^metadata_csum,^resize_inode,^64bit,meta_bg'],
 ] as const)
   withTools.test(`deleted files are erased, and those that only the journal knows of are kept: ${layout}`, async () => {
-    const cwd = mkdtempSync(join(tmpdir(), 'drydock-ext4-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const run = (command: string, args: string[], input = '') => spawnSync(command, args, { cwd, env, input });
-    const debugfs = (...commands: string[]) => run('debugfs', ['-w', '-f', '-', 'disk'], commands.join('\n'));
-    const readDisk = () => readFileSync(join(cwd, 'disk'));
-    for (const name of ['kept', 'old', 'late', 'new']) writeFileSync(join(cwd, name), `${name}-content`.repeat(3000));
+    const { cwd, run, debugfs, readDisk } = workspace();
     run('mke2fs', ['-q', '-t', 'ext4', '-b', `${blockSize}`, '-g', '256', '-N', '1024', '-O', features, 'disk', '16M']);
     debugfs('write kept kept', 'write old old', 'write late late');
     const before = readDisk();
@@ -50,8 +58,6 @@ for (const [layout, blockSize, features] of [
     writeFileSync(join(cwd, 'torn'), 'torn-content'.padEnd(blockSize));
     const open = features === 'metadata_csum' ? 'jo -c' : 'jo';
     debugfs(open, `jw -b ${metadata} metadata`, `jw -b ${metadata[0]} -c torn`, 'jc');
-    const contentsOf = (image: Buffer) =>
-      ['kept', 'old', 'late', 'new', 'torn'].filter((name) => image.includes(`${name}-content`));
     expect(contentsOf(readDisk())).toHaveLength(5);
 
     const result = await erased(readDisk());
@@ -64,9 +70,20 @@ for (const [layout, blockSize, features] of [
       expect(String(run('debugfs', ['-R', `cat ${name}`, 'disk']).stdout)).toBe(`${name}-content`.repeat(3000));
   });
 
+withTools.test('deleted files are erased from a file system that is too small for a journal', async () => {
+  const { cwd, run, debugfs, readDisk } = workspace();
+  run('mke2fs', ['-q', '-t', 'ext4', 'disk', '1M']);
+  debugfs('write kept kept', 'write old old', 'rm old');
+  expect(contentsOf(readDisk())).toEqual(['kept', 'old']);
+  writeFileSync(join(cwd, 'disk'), await erased(readDisk()));
+  expect(contentsOf(readDisk())).toEqual(['kept']);
+  expect(run('e2fsck', ['-f', '-n', 'disk']).status).toBe(0);
+});
+
 test('a disk without ext4 is unchanged, and a damaged one is refused', async () => {
   const image = Buffer.alloc(chunkSize, 'data');
   expect(await erased(image)).toEqual(image);
   image.writeUInt16LE(0xef53, 1080);
-  await expect(erased(image)).rejects.toThrow('it has no ext4 journal');
+  image.writeUInt32LE(0x4, 1116); // has_journal
+  await expect(erased(image)).rejects.toThrow('its journal is damaged');
 });

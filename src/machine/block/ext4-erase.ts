@@ -15,6 +15,7 @@ const superblockField = {
   logBlockSize: 0x18,
   blocksPerGroup: 0x20,
   magic: 0x38,
+  compatibleFeatures: 0x5c,
   features: 0x60,
   descriptorSize: 0xfe,
   firstMetaGroup: 0x104,
@@ -23,6 +24,8 @@ const superblockField = {
   blockCountHigh: 0x150,
 };
 const Feature = { MetaGroups: 0x10, Wide: 0x80 };
+/** A compatible feature. A file system of less than 2 MiB lacks it. */
+const hasJournal = 0x4;
 const narrowDescriptorSize = 32;
 const descriptorField = { bitmap: 0x0, flags: 0x12, bitmapHigh: 0x20 };
 /** The group has never had a block allocated, and has no bitmap. */
@@ -52,7 +55,7 @@ async function viewAt(device: BlockDevice, offset: number, length: number): Prom
 
 /** The blocks of the extent tree whose node is at `start`, in the order of the file. */
 async function blocksInTree(disk: Blocks, node: DataView, start: number): Promise<number[]> {
-  if (u16(node, start + extentHeader.magic) !== extentMagic) throw new Error('it has no ext4 journal');
+  if (u16(node, start + extentHeader.magic) !== extentMagic) throw new Error('its journal is damaged');
   const parts: number[][] = [];
   for (let i = 1; i <= u16(node, start + extentHeader.count); i++) {
     const at = start + i * extentSize;
@@ -118,12 +121,14 @@ export async function eraseDeletedData(device: BlockDevice): Promise<void> {
   const disk: Blocks = { size, read: (number) => viewAt(device, number * size, size) };
   const erase = ([first, count]: Run) => device.discard(first * size, count * size);
 
-  // The bitmaps are current only after the journal has been replayed.
-  const journal = await blocksInTree(disk, superblock, superblockField.journalExtents);
-  const committed = await committedBlocks((number) => disk.read(journal[number] ?? 0));
-  for (const [number, { buffer, byteOffset }] of committed)
-    await device.write(number * size, new Uint8Array(buffer, byteOffset, size));
-  // The journal keeps its superblock, so the next mount finds no transactions and marks it as empty.
-  for (const run of runsOf(journal.slice(1))) await erase(run);
+  if (u32(superblock, superblockField.compatibleFeatures) & hasJournal) {
+    // The bitmaps are current only after the journal has been replayed.
+    const journal = await blocksInTree(disk, superblock, superblockField.journalExtents);
+    const committed = await committedBlocks((number) => disk.read(journal[number] ?? 0));
+    for (const [number, { buffer, byteOffset }] of committed)
+      await device.write(number * size, new Uint8Array(buffer, byteOffset, size));
+    // The journal keeps its superblock, so the next mount finds no transactions and marks it as empty.
+    for (const run of runsOf(journal.slice(1))) await erase(run);
+  }
   for await (const run of freeRuns(disk, await readSuperblock())) await erase(run);
 }
