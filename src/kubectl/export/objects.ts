@@ -232,6 +232,8 @@ function withoutDefaultClass(objects: readonly KubeObject[], defaultClasses: Rea
 /** The objects of every kind that can be exported, whoever created them. */
 export async function listExportable(io: KubectlIo): Promise<KubeObject[]> {
   const kube = new Kube(io, new Flags(globalFlags));
+  // The cache lacks the kinds that an add-on has installed since.
+  kube.discovery.invalidate();
   const seen = new Set<string>();
   const wanted = (await kube.discovery.resources()).filter(({ name, group, verbs }) => {
     const isExportable = !excludedResources.test(name) && verbs.includes('list') && verbs.includes('create');
