@@ -53,11 +53,14 @@ export async function stateOf(
 }
 
 /** What a state would hold of live objects, as YAML. */
-export function baselineOf(objects: readonly KubeObject[]): string {
-  const settingsOf = (node: KubeObject) => userSettingsOf(node as unknown as Node, node.metadata.labels?.[zoneLabel]);
-  return textOf(
-    objects.flatMap((object) => (object.kind === 'Node' ? settingsOf(object) : withoutServerFields(object))),
-  );
+export const baselineOf = (objects: readonly KubeObject[]): string => textOf(objects.flatMap(baselineOfObject));
+
+function baselineOfObject(object: KubeObject): KubeObject[] {
+  if (object.kind === 'Node') return userSettingsOf(object as unknown as Node, object.metadata.labels?.[zoneLabel]);
+  const baseline = withoutServerFields(object);
+  // A state omits the default class, which must not be reset: the field is immutable.
+  if (baseline.kind === 'PersistentVolumeClaim') delete baseline.spec?.['storageClassName'];
+  return [baseline];
 }
 
 /** A node's cordon, taints and labels, without those of the kubelet and the controllers; nothing if there are none. */
