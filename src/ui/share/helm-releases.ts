@@ -17,15 +17,19 @@ export const isReleaseSecret = (object: KubeObject): boolean =>
 const releaseOf = ({ metadata }: KubeObject) => `${metadata.namespace}/${metadata.labels?.['name']}`;
 const revisionOf = ({ metadata }: KubeObject) => Number(metadata.labels?.['version']);
 
-async function objectsInRelease(secret: KubeObject): Promise<KubeObject[]> {
+const isDotfile = ({ name }: { name: string }) => name !== '.helmignore' && /(^|\/)\./.test(name);
+
+/** Undefined if the release's copy of its chart has a dotfile. */
+async function objectsInRelease(secret: KubeObject): Promise<KubeObject[] | undefined> {
   const { decodeRelease } = await import('../../helm/release/storage.ts');
-  const { manifest, hooks } = await decodeRelease({ pause: async () => {} }, secret);
+  const { manifest, hooks, chart } = await decodeRelease({ pause: async () => {} }, secret);
+  if (chart.files?.some(isDotfile)) return undefined;
   // Other hooks are expected to be gone.
   const texts = [manifest, ...hooks.filter(({ kind }) => kind === 'Secret').map((hook) => hook.manifest)];
   return texts.flatMap(objectsIn) as KubeObject[];
 }
 
-/** A release that cannot be decoded is missing from the result. */
+/** A release that cannot be decoded, or that holds a dotfile, is missing from the result. */
 export async function latestReleases(objects: readonly KubeObject[]): Promise<LatestReleases> {
   const oldestFirst = objects.filter(isReleaseSecret).toSorted((a, b) => revisionOf(a) - revisionOf(b));
   const releases = new Map<string, KubeObject[]>();

@@ -46,7 +46,7 @@ function objectItem(object: KubeObject, notes: (string | false)[], isIncluded: b
   return {
     id: itemId('objects', idOf(object)),
     ...(isSecret(object) ? { group: 'secrets', name } : { group: 'objects', name: `${kind} ${name}` }),
-    note: [...notes, isReleaseSecret(object) && 'Helm revision, with its values and Secrets']
+    note: [...notes, isReleaseSecret(object) && 'Helm revision, with its chart, values and Secrets']
       .filter(Boolean)
       .join('; '),
     isIncluded,
