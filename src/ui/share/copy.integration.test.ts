@@ -20,6 +20,10 @@ const widgetDefinition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomReso
   metadata: {name: widgets.example.com}, spec: {group: example.com, scope: Namespaced, names: {kind: Widget, plural: widgets},
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`;
 
+const statefulSet = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 3,
+  selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: nginx}]}},
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}}`;
+
 test('deleted objects and earlier values are only in a replay, whose list names them', async () => {
   const maker = await open(1);
   await maker.kubectl('apply -f a.yaml', secret('kept', 'FIRST'));
@@ -69,9 +73,10 @@ test('deleted objects and earlier values are only in a replay, whose list names 
 
 test("a Helm revision is included only if it holds nothing beyond the copy's other objects", async () => {
   const maker = await open(1);
-  const install = async (version: number, value: string) => {
+  const install = async (version: number, value: string, fileNames = ['.helmignore']) => {
     const manifest = `${secret('db', value)}\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}`;
-    const release = btoa(JSON.stringify({ info: { status: 'deployed' }, chart: { metadata: {} }, manifest }));
+    const chart = { metadata: {}, files: fileNames.map((name) => ({ name, data: '' })) };
+    const release = btoa(JSON.stringify({ info: { status: 'deployed' }, chart, manifest }));
     const metadata = { name: `v${version}`, labels: { name: 'shop', version: String(version) } };
     const record = { apiVersion: 'v1', kind: 'Secret', type: 'helm.sh/release.v1', metadata, stringData: { release } };
     await maker.kubectl('apply -f a.yaml', `${manifest}\n---\n${JSON.stringify(record)}`);
@@ -85,6 +90,8 @@ test("a Helm revision is included only if it holds nothing beyond the copy's oth
   expect(await included({ 'objects/ Secret default db': false })).toEqual([]);
   expect(await included({ 'objects/ ConfigMap default settings': false })).toEqual(['default/db']);
   await maker.kubectl('apply -f a.yaml', secret('db', 'rotated'));
+  expect(await included()).toEqual(['default/db']);
+  await install(11, 'rotated', ['config/.env']);
   expect(await included()).toEqual(['default/db']);
 });
 
@@ -170,16 +177,28 @@ test("changes of the cluster's own objects arrive: defaults, removed fields and 
     expect(await reader.kubectl(`get ${query}`)).toBe(await maker.kubectl(`get ${query}`));
 });
 
+test("an add-on's custom resources do not count as deleted if kubectl has not seen their kinds yet", async () => {
+  const maker = await open(1);
+  await maker.kubectl('get pods');
+  await maker.simulation.finish(enableAddons(addonClient(maker.cluster.fetch), ['gateway-api']));
+  await maker.simulation.run(60_000);
+  expect((await maker.share()).items).toEqual([]);
+});
+
+test('a replay changes a claim that a StatefulSet created, without replacing it', async () => {
+  const [maker, reader] = [await open(1), await open(2)];
+  await maker.kubectl('apply -f a.yaml', statefulSet);
+  await maker.simulation.run(90_000);
+  await maker.type('label pvc data-db-0 backup=daily');
+  await reader.follow((await maker.share({}, { isReplay: true })).recipe);
+  const query = 'get pvc data-db-0 -o jsonpath={.metadata.labels}{.metadata.deletionTimestamp}{.status.phase}';
+  expect(await reader.kubectl(query)).toBe(await maker.kubectl(query));
+});
+
 test('claims are bound to the disks that a file carries, and only live claims offer theirs', async () => {
   const [maker, reader] = [await open(1), await open(2)];
-  const claim = '{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}';
   await maker.kubectl('create namespace shop');
-  await maker.kubectl(
-    'apply -n shop -f a.yaml',
-    `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 3, selector: {matchLabels: {a: b}},
-      template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: nginx}]}},
-      volumeClaimTemplates: [{metadata: {name: data}, spec: ${claim}}]}}`,
-  );
+  await maker.kubectl('apply -n shop -f a.yaml', statefulSet);
   await maker.simulation.run(90_000);
   const disksOf = async (cluster: typeof maker) =>
     Object.fromEntries(
@@ -192,6 +211,11 @@ test('claims are bound to the disks that a file carries, and only live claims of
   const listed = items.filter(({ group }) => group === 'volumes').map(({ name, isIncluded }) => [name, isIncluded]);
   expect(Object.fromEntries(listed)).toEqual({ 'shop/data-db-0': true, 'shop/data-db-1': false, 'node-1': false });
   expect(volumes.map(({ disk }) => disk)).toEqual([original['data-db-0']]);
+  // An unticked claim takes its volume with it, and stays in the list so that it can be ticked again.
+  const claimId = 'objects/ PersistentVolumeClaim shop data-db-0';
+  const withoutClaim = await maker.share({ [claimId]: false }, { disks });
+  expect(withoutClaim.volumes.map(({ disk }) => disk)).toEqual([original['data-db-1']]);
+  expect(withoutClaim.items.find(({ id }) => id === claimId)?.isIncluded).toBe(false);
 
   await reader.follow(recipe);
   await reader.kubectl('rollout status sts/db -n shop');

@@ -11,7 +11,7 @@ import type { KubeObject } from '../../kubectl/object.ts';
 import type { OfferedFile } from './files.ts';
 import { holdsOnly, isReleaseSecret, isSecret, type LatestReleases } from './helm-releases.ts';
 import { type Item, itemId, itemsOf } from './items.ts';
-import { hasEffect, recipeStepsOf, type Step } from './steps.ts';
+import { emptyStep, hasEffect, recipeStepsOf, type Step } from './steps.ts';
 import { type OfferedVolume, withVolumes } from './volumes.ts';
 
 /** Everything that a copy can hold. */
@@ -74,9 +74,10 @@ function filterSteps(steps: readonly Step[], isKept: (object: KubeObject) => boo
 export function assembleCopy(material: Material, choices: Choices, withFaults: boolean): Copy {
   const { config, seed } = material;
   const isKept = objectFilter(material, choices);
-  const volumes = material.volumes.filter(
-    ({ disk, isDefault, objects }) => (choices.get(itemId('volumes', disk)) ?? isDefault) && objects.every(isKept),
+  const tickedVolumes = material.volumes.filter(
+    ({ disk, isDefault }) => choices.get(itemId('volumes', disk)) ?? isDefault,
   );
+  const volumes = tickedVolumes.filter(({ objects }) => objects.every(isKept));
   const images = material.images.filter(({ name }) => choices.get(itemId('images', name)) ?? true);
   const files = material.files.filter(({ name, caution }) => choices.get(itemId('files', name)) ?? !caution);
   const steps = filterSteps(withVolumes(material.steps, volumes), isKept, withFaults);
@@ -89,5 +90,8 @@ export function assembleCopy(material: Material, choices: Choices, withFaults: b
     ...(seed !== undefined && volumes.length === 0 && { seed }),
   };
   const recipe = withEntries(cluster, [...new Set(files.flatMap(({ entries }) => entries))]);
-  return { recipe, volumes, images, items: itemsOf({ recipe, volumes, images }, material) };
+  // A volume's unticked objects stay in the list, so that they can be ticked again.
+  const unticked = tickedVolumes.flatMap(({ objects }) => objects).filter((object) => !isKept(object));
+  const offered = { ...material, steps: [...material.steps, { ...emptyStep, apply: unticked }] };
+  return { recipe, volumes, images, items: itemsOf({ recipe, volumes, images }, offered) };
 }
