@@ -5,7 +5,6 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries, type FileEntry } from '../../../files/archive.ts';
-import { nameOf } from '../../../files/path.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { backupOfExternal } from '../etcd/etcd-backup.ts';
@@ -17,7 +16,7 @@ import { lessonsUsedIn, withTaskOrigins } from '../learner/sitting.ts';
 import { filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
 import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
-import { isPortable, portableSettings, readSetting, type Settings, settingsOf } from '../sandboxes/settings.ts';
+import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
 import { rethrowNoSpace } from '../sandboxes/space.ts';
 import { externalEtcdKey } from '../sandboxes/stored-config.ts';
 import { type ProcessDisks, readNodeDisks, readProcessDisks } from './process-disks.ts';
@@ -120,25 +119,13 @@ export function warnIfArriving({ kept }: SandboxContent, { onWarning }: Transfer
     onWarning?.('The link that created this sandbox is not fully set up, so the file lacks its remaining steps.');
 }
 
-/** Removes what a sandbox holds of its learner: the typed commands, and its copies of their dotfiles. */
-function withoutLearnerProfile(content: SandboxContent): SandboxContent {
-  const { 'drydock/history': _, ...kept } = content.kept;
-  const learnersText = (path: string) => readSetting(`drydock/dotfile/${nameOf(path)}`);
-  const isLearners = ({ path, content: bytes }: FileEntry) => {
-    const stored = learnersText(path);
-    return stored !== null && stored === JSON.stringify(new TextDecoder().decode(bytes));
-  };
-  const entries = (content.entries ?? []).filter((entry) => !isLearners(entry));
-  const trash = (content.trash ?? []).filter(({ path }) => learnersText(path) === null);
-  return { ...content, kept, entries, trash };
-}
-
-/** A backup of one sandbox. */
+/** A backup of one sandbox, without the commands that were typed in it. */
 export async function exportSandbox(id: string, options: TransferOptions = {}): Promise<Blob> {
   const sandbox = requireSandbox(id);
   const { content, data } = await readSandbox(sandbox, options);
+  delete content.kept['drydock/history'];
   if (sandbox.owner) content.owner = sandbox.owner;
   warnIfArriving(content, options);
   options.signal?.throwIfAborted();
-  return packSandbox(withoutLearnerProfile(content), data.bytes, options);
+  return packSandbox(content, data.bytes, options);
 }

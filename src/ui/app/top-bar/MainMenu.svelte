@@ -22,7 +22,7 @@
       note:
         connection.persisted === false
           ? 'The browser may delete your work. Use “Back up everything”.'
-          : 'Switch, save to a file or open one',
+          : 'Switch, back up to a file or open one',
       action: () => (dialogs.sandboxOpen = true),
     },
     {
