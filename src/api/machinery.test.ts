@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { duplicate, invalid, notSupported, path, renderError, required, tooLong, tooMany } from './field-error.ts';
+import { humanDuration, shortHumanDuration } from './human-duration.ts';
 import {
   isDns1123Label,
   isDns1123Subdomain,
@@ -31,7 +32,7 @@ import {
   selectorMatches,
 } from './selection/labels.ts';
 import { ApiError, newConflict, newForbidden, newInvalid, newNotFound, optimisticLockMessage } from './status.ts';
-import { formatDuration, humanDuration, parseDuration, parseTime, shortHumanDuration } from './time.ts';
+import { formatDuration, parseDuration, parseTime } from './time.ts';
 import { scaledValue } from './util/int-or-string.ts';
 
 describe('status', () => {

@@ -6,9 +6,8 @@ import {
   imageSizeLimit,
   lacksEgress,
   parseImageAdvice,
-  parsePullProgress,
-  pullProgress,
 } from './node-messages.ts';
+import { parsePullProgress, pullProgress } from './pull-progress.ts';
 
 const failure = (advice: string) => `failed to resolve reference "ngnix": ngnix: not found ${advice}`;
 

@@ -15,19 +15,6 @@ export const podCidrPending = 'the pod CIDR is not set up yet';
 /** The reason of the Event of a pull that waits for the user to approve a host. */
 export const waitingForApproval = 'WaitingForApproval';
 
-export const pullProgress = (done: number, total: number): string =>
-  `${formatMegabytes(done)} of ${formatMegabytes(total)}`;
-
-const pullProgressPattern = /Pulling image "(?<image>.+)": (?<text>(?<done>[\d.]+) MB of (?<total>[\d.]+) MB)$/;
-
-/** The progress at the end of a Pulling Event's message. */
-export function parsePullProgress(message = '') {
-  const { image, text, done, total } = pullProgressPattern.exec(message)?.groups ?? {};
-  if (!image || !text) return undefined;
-  const percent = Math.floor((100 * Number(done)) / Number(total)) || 0;
-  return { image, text, percent };
-}
-
 /** What a Linux node suggests for an image that it does not bundle. */
 export type ImageAdvice =
   | { kind: 'renamed' | 'typo'; image: string }

@@ -4,7 +4,7 @@
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
-import { pullProgress } from '../api/node-messages.ts';
+import { pullProgress } from '../api/pull-progress.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../cri/image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../cri/runtime.ts';
 import { streamOf } from '../lib/encoding/bytes.ts';

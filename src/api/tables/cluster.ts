@@ -32,8 +32,8 @@ import type {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../generated/types.ts';
+import { humanDuration } from '../human-duration.ts';
 import { printSelector } from '../selection/labels.ts';
-import { humanDuration } from '../time.ts';
 import { age, type Columns, columns, type Named, none, sorted, unset } from './columns.ts';
 
 export const nameAndAgeColumns = columns<Named>('Name|Age', (object, now) => [object.metadata.name, age(object, now)]);

@@ -1,7 +1,8 @@
 // The Pod table: ready containers, status, and restarts with the time of the last.
 
 import type { ContainerStateTerminated, ContainerStatus, Pod } from '../generated/types.ts';
-import { humanDuration, parseTime } from '../time.ts';
+import { humanDuration } from '../human-duration.ts';
+import { parseTime } from '../time.ts';
 import { age, type Columns, columns, none, type RowCondition } from './columns.ts';
 
 export interface PodSummary {

@@ -18,8 +18,9 @@ import type {
   V2MetricSpec,
   V2MetricStatus,
 } from '../generated/types.ts';
+import { humanDuration } from '../human-duration.ts';
 import { formatLabels } from '../selection/labels.ts';
-import { humanDuration, parseTime, translateTimestampSince } from '../time.ts';
+import { parseTime, translateTimestampSince } from '../time.ts';
 import { age, boolCell, columns, containerCells, none, selectorCell, unset } from './columns.ts';
 
 const orZero = (value: number | undefined): number => value ?? 0;

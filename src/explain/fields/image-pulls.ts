@@ -1,7 +1,7 @@
 // Reads image pull progress from kubelet Events, since pod status does not report it.
 
 import type { CoreV1Event } from '../../api/generated/types.ts';
-import { parsePullProgress } from '../../api/node-messages.ts';
+import { parsePullProgress } from '../../api/pull-progress.ts';
 
 export interface Pull {
   image: string;

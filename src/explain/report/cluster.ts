@@ -3,9 +3,10 @@
 import { isDockerNode } from '../../api/docker-nodes.ts';
 import type { CoreV1Event, Node, Pod } from '../../api/generated/types.ts';
 import { isEmulatedNode, isHollowNode } from '../../api/helpers/emulated-node.ts';
+import { humanDuration } from '../../api/human-duration.ts';
 import { resources } from '../../api/resources.ts';
 import { columnsFor } from '../../api/tables/index.ts';
-import { formatTime, humanDuration } from '../../api/time.ts';
+import { formatTime } from '../../api/time.ts';
 import { attempt } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';

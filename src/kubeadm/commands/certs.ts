@@ -1,6 +1,6 @@
 // `kubeadm certs`: reads and renews the certificates in a control-plane node's files.
 
-import { shortHumanDuration } from '../../api/time.ts';
+import { shortHumanDuration } from '../../api/human-duration.ts';
 import { parseKubeconfig } from '../../cluster/static-control-plane/flags/kubeconfig.ts';
 import { text } from '../../command/flags.ts';
 import { alignTabs } from '../../command/tabwriter.ts';

@@ -1,7 +1,8 @@
 // `kubeadm token`: bootstrap tokens, which are Secrets in kube-system.
 
 import type { Secret } from '../../api/generated/types.ts';
-import { formatTime, shortHumanDuration } from '../../api/time.ts';
+import { shortHumanDuration } from '../../api/human-duration.ts';
+import { formatTime } from '../../api/time.ts';
 import { bool, duration, strings, text } from '../../command/flags.ts';
 import { alignTabs } from '../../command/tabwriter.ts';
 import { pick } from '../../env/random.ts';

@@ -1,6 +1,6 @@
 // kubectl get: prints or watches server-side Tables or objects.
 
-import { humanDuration } from '../../api/time.ts';
+import { humanDuration } from '../../api/human-duration.ts';
 import { CliError, PlainError } from '../../command/errors.ts';
 import { bool, int, strings, text } from '../../command/flags.ts';
 import type { Json } from '../../env/env.ts';

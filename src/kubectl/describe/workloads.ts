@@ -11,9 +11,9 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '../../api/generated/types.ts';
+import { humanDuration } from '../../api/human-duration.ts';
 import { apiPath } from '../../api/paths.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
-import { humanDuration } from '../../api/time.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeObject } from '../object.ts';
 import {

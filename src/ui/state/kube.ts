@@ -1,9 +1,9 @@
 // API paths by kind, and pod and node status as kubectl prints it.
 
 import type { ContainerStatus, Node, Pod } from '../../api/generated/types.ts';
+import { humanDuration } from '../../api/human-duration.ts';
 import { apiPath, pathSegment } from '../../api/paths.ts';
 import { isStartingSlowly } from '../../api/slow-start.ts';
-import { humanDuration } from '../../api/time.ts';
 import type { KubeObject, ObjectKey } from '../../manifests/object.ts';
 
 export type { KubeObject, ObjectKey };

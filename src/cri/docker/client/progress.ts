@@ -1,7 +1,7 @@
 // Reads the engine's pull and import progress: one JSON object per line. It can report an error despite status 200.
 
 import type { IncomingMessage } from 'node:http';
-import { pullProgress } from '../../../api/node-messages.ts';
+import { pullProgress } from '../../../api/pull-progress.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import { DockerApiError } from './client.ts';
 

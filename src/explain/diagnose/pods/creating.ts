@@ -1,7 +1,8 @@
 // Diagnoses a container that the kubelet has not created yet, for lack of its configuration, volumes or image.
 
 import type { CoreV1Event, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
-import { parsePullProgress, waitingForApproval } from '../../../api/node-messages.ts';
+import { waitingForApproval } from '../../../api/node-messages.ts';
+import { parsePullProgress } from '../../../api/pull-progress.ts';
 import { type ClusterReader, eventsAbout, find, findSimilarName, type KubeObject } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList, nearName, sentence } from '../../explanation.ts';
 import { observed, stuckOn } from '../../findings.ts';

@@ -4,7 +4,7 @@ import { istiodPorts, istioNamespace, type SyncStatus, syncStatusPath } from '..
 import { version } from '../../../addons/istio/images.ts';
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
-import { humanDuration } from '../../../api/time.ts';
+import { humanDuration } from '../../../api/human-duration.ts';
 import { bool, int } from '../../../command/flags.ts';
 import type { Command } from '../../../kubectl/cli/command.ts';
 import type { Kube } from '../../../kubectl/kube.ts';

@@ -1,7 +1,7 @@
 // What the `describe` commands share. A description is a list of lines, with tabs between columns.
 
 import type { Condition, KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import { shortHumanDuration } from '../../../api/time.ts';
+import { shortHumanDuration } from '../../../api/human-duration.ts';
 import type { Resource } from '../../../client/index.ts';
 import { bool } from '../../../command/flags.ts';
 import { alignTabs, describeTabs } from '../../../command/tabwriter.ts';
