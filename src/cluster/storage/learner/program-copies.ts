@@ -6,7 +6,8 @@ import { attempt } from '../../../lib/errors.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { filesDatabaseOf } from '../names.ts';
 import { currentSandbox, keysUnder, type Sandbox, scopedKey } from '../sandboxes/list.ts';
-import { settingsOf } from '../sandboxes/settings.ts';
+import { readSetting, settingsOf } from '../sandboxes/settings.ts';
+import { sharesPrograms } from '../sandboxes/trust.ts';
 import { ownIdPrefix } from '../site/course.ts';
 import { copyKey, type Version } from './program-record.ts';
 
@@ -25,8 +26,9 @@ async function mayHaveCopies(id: string): Promise<boolean> {
   return paths.some((path) => programFile.test(path));
 }
 
-export async function workingCopies({ id, title }: Sandbox): Promise<Copy[]> {
-  if (!(await mayHaveCopies(id))) return [];
+export async function workingCopies(sandbox: Sandbox): Promise<Copy[]> {
+  const { id, title } = sandbox;
+  if (!sharesPrograms(sandbox, readSetting) || !(await mayHaveCopies(id))) return [];
   const setting = (await settingsOf(id))['drydock/lesson-files'];
   const owners: Record<string, unknown> = attempt(() => JSON.parse(setting ?? '')) ?? {};
   const ownerOf = (path: string) => {

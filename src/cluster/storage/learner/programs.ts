@@ -1,7 +1,9 @@
-// The learner's assignment programs, which all sandboxes share. The file in a sandbox is a working copy.
+// The learner's assignment programs, which all their sandboxes share. The file in a sandbox is a working copy.
 
 import type { DBSchema } from 'idb';
-import { listSandboxes, type Sandbox } from '../sandboxes/list.ts';
+import { currentSandbox, listSandboxes, type Sandbox } from '../sandboxes/list.ts';
+import { readSetting } from '../sandboxes/settings.ts';
+import { sharesPrograms } from '../sandboxes/trust.ts';
 import type { LearnerData } from './learner-data.ts';
 import { learnerDatabase } from './learner-database.ts';
 import { type Copy, workingCopies } from './program-copies.ts';
@@ -53,9 +55,17 @@ async function update<T>(change: (records: ProgramRecord[]) => T | Promise<T>): 
   });
 }
 
+/** The records of a tab that shows someone else's work, whose programs stay in that sandbox's files. */
+const othersRecords: ProgramRecord[] = [];
+
 /** Runs `change` under a lock that all tabs share. Rejects if the modified record cannot be stored. */
-export const updateProgram = <T>(assignment: string, change: (record: ProgramRecord) => T | Promise<T>): Promise<T> =>
-  update((records) => change(recordOf(records, assignment)));
+export async function updateProgram<T>(
+  assignment: string,
+  change: (record: ProgramRecord) => T | Promise<T>,
+): Promise<T> {
+  if (!sharesPrograms(currentSandbox, readSetting)) return change(recordOf(othersRecords, assignment));
+  return update((records) => change(recordOf(records, assignment)));
+}
 
 export const watchPrograms = programs.watch;
 

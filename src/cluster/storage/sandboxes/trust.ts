@@ -33,9 +33,15 @@ export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbo
 export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;
 
+const isOthersWork = ({ id }: Sandbox, read: typeof readSetting) => Boolean(read(settingPrefix + othersWorkKey, id));
+
+/** Whether its assignment programs are working copies of the learner's. In an imported lesson, the learner writes them. */
+export const sharesPrograms = (sandbox: Sandbox, read: typeof readSetting): boolean =>
+  !isForeign(sandbox) || !isOthersWork(sandbox, read);
+
 /** Whether the learner has agreed to a scenario's scripts and downloads there. Anyone's backup can claim to hold one. */
 export const isAgreedScenario = (sandbox: Sandbox, read: typeof readSetting): boolean =>
-  Boolean(sandbox.loginNode) && !read(settingPrefix + othersWorkKey, sandbox.id);
+  Boolean(sandbox.loginNode) && !isOthersWork(sandbox, read);
 
 /** Whether its dotfiles are run. Those of a scenario come from its scripts. */
 export const mayRunDotfiles = (sandbox: Sandbox, read: typeof readSetting): boolean =>

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await closeTabs();
-  currentSandbox.id = originalId;
+  Object.assign(currentSandbox, { id: originalId, foreign: false });
   vi.unstubAllGlobals();
 });
 
@@ -83,6 +83,24 @@ test('versions in idle and deleted sandboxes, stashes and numbered copies are ke
   await writeSandbox('z', { [file]: 'starter' });
   await deleteSandbox('x');
   expect((await (await open('a')).texts()).sort()).toEqual(['before a reset', 'open', 'stashed']);
+});
+
+test("someone else's sandbox neither gives its program to the learner nor gets theirs", async () => {
+  await writeSandbox('received', { [file]: 'theirs' });
+  writeEntry({ ...findSandbox('received')!, foreign: true });
+  localStorage.setItem('received/drydock/foreign', 'true');
+  const own = await open('a');
+  expect(await own.texts()).toEqual(['starter']);
+  await own.type('mine');
+  await closeTabs();
+
+  currentSandbox.foreign = true;
+  const received = await open('received');
+  expect(await received.texts()).toEqual(['starter']);
+  await received.type('edited there');
+  expect(await received.texts()).toEqual(['edited there']);
+  const versions = readRecords(await programsData.export()).flatMap((record) => record.versions);
+  expect(versions.map(({ source }) => source)).toEqual(['mine']);
 });
 
 test('the program of every bundled assignment is collected', async () => {
