@@ -7,7 +7,7 @@ import type { ShellIo } from '../../shell/command.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { maxHistory } from './line-editor.ts';
 
-/** The commands that were typed in this sandbox. Unlike the learner's history, a sandbox file includes them. */
+/** The commands that were typed in this sandbox. */
 const sandboxHistoryKey = 'history';
 const historyKey = 'shell-history';
 const aliasesKey = 'shell-aliases';

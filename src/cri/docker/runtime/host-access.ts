@@ -18,7 +18,7 @@ const confinedCapabilities = new Set([
 /** The API accepts any text as a hostIP. For one that it cannot parse, such as "127.1", Docker 20.10 uses 0.0.0.0. */
 const isLoopbackIp = (ip: string) => ip === '::1' || (isIPv4(ip) && ip.startsWith('127.'));
 
-const refusal = (what: string, command = 'drydock'): RuntimeError =>
+export const refusal = (what: string, command = 'drydock'): RuntimeError =>
   new RuntimeError(
     'PermissionDenied',
     `${what} is refused, because it gives the pod access to the computer that runs Docker: to allow it, add ${hostAccessFlag} to "${command}"`,
