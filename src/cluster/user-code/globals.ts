@@ -1,14 +1,10 @@
-// The globals of a user program, beside those of the language. There are no others: no network and no storage.
+// The globals of a user program, beside those of the language. There are no others: no network, storage or Intl.
 
 /** Prints a line below the editor. Strings and errors appear as text, other values as JSON. */
 export declare const console: Record<
-  'log' | 'info' | 'warn' | 'error' | 'debug' | 'dir' | 'dirxml' | 'table' | 'trace' | 'group' | 'groupCollapsed',
+  'log' | 'info' | 'warn' | 'error' | 'debug' | 'dir' | 'table' | 'trace',
   (...values: unknown[]) => void
-> &
-  Record<'count' | 'countReset' | 'time' | 'timeEnd' | 'timeStamp' | 'groupEnd' | 'clear', (label?: string) => void> & {
-    assert(condition: unknown, ...values: unknown[]): void;
-    timeLog(label?: string, ...values: unknown[]): void;
-  };
+> & { assert(condition: unknown, ...values: unknown[]): void };
 
 /** Calls a function after `ms` of the cluster's time, which stops while the cluster is paused. */
 export declare function setTimeout<A extends unknown[]>(
@@ -62,7 +58,6 @@ export declare const crypto: {
 
 export declare class URLSearchParams {
   constructor(query?: string | Record<string, string> | Iterable<string[]>);
-  readonly size: number;
   get(name: string): string | null;
   getAll(name: string): string[];
   has(name: string): boolean;
@@ -70,18 +65,12 @@ export declare class URLSearchParams {
   append(name: string, value: string): void;
   delete(name: string): void;
   toString(): string;
-  sort(): void;
-  forEach(callback: (value: string, name: string) => void): void;
-  keys(): IterableIterator<string>;
-  values(): IterableIterator<string>;
-  entries(): IterableIterator<string[]>;
   [Symbol.iterator](): Iterator<string[]>;
 }
 
 /** Parses and changes a URL. Throws if it is invalid. */
 export declare class URL {
   constructor(url: string | URL, base?: string | URL);
-  static parse(url: string, base?: string): URL | null;
   static canParse(url: string, base?: string): boolean;
   href: string;
   readonly origin: string;
@@ -96,47 +85,6 @@ export declare class URL {
   hash: string;
   readonly searchParams: URLSearchParams;
   toString(): string;
-}
-
-export declare class DOMException extends Error {
-  constructor(message?: string, name?: string);
-}
-
-export declare class Event {
-  constructor(type: string);
-  readonly type: string;
-  readonly target: EventTarget | null;
-}
-
-export declare class CustomEvent<T = unknown> extends Event {
-  constructor(type: string, options?: { detail?: T });
-  readonly detail: T;
-}
-
-export declare class EventTarget {
-  addEventListener<E extends Event>(
-    type: string,
-    listener: (event: E) => void,
-    options?: { once?: boolean; signal?: AbortSignal },
-  ): void;
-  removeEventListener<E extends Event>(type: string, listener: (event: E) => void): void;
-  dispatchEvent(event: Event): boolean;
-}
-
-export declare class AbortSignal extends EventTarget {
-  static abort(reason?: unknown): AbortSignal;
-  /** Aborts after `ms` of the cluster's time. */
-  static timeout(ms: number): AbortSignal;
-  static any(signals: AbortSignal[]): AbortSignal;
-  readonly aborted: boolean;
-  readonly reason: unknown;
-  onabort: ((event: Event) => void) | null;
-  throwIfAborted(): void;
-}
-
-export declare class AbortController {
-  readonly signal: AbortSignal;
-  abort(reason?: unknown): void;
 }
 
 export declare const self: typeof globalThis;

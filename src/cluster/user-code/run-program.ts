@@ -10,7 +10,6 @@ import { messageOf } from '../../lib/errors.ts';
 import { libraryFor, type ProgramOptions, type Registration, startProgram } from './program.ts';
 import { compile, loadEngine } from './sandbox/engine.ts';
 import { failureOf, maxErrorLength, ProgramError } from './sandbox/errors.ts';
-import { intlHost } from './sandbox/host-intl.ts';
 import type { Thrown } from './sandbox/protocol.ts';
 import { Sandbox } from './sandbox/sandbox.ts';
 
@@ -67,15 +66,7 @@ export async function runProgram(env: Env, source: string, options: RunOptions):
   };
   // Date.now() is a whole number.
   const clock = { now: () => Math.floor(env.clock.now()), after: env.clock.after.bind(env.clock) };
-  const sandbox = new Sandbox({
-    engine,
-    env: { clock, random: env.random },
-    intl: intlHost,
-    budget,
-    print,
-    toError,
-    onFailure: fail,
-  });
+  const sandbox = new Sandbox({ engine, env: { clock, random: env.random }, budget, print, toError, onFailure: fail });
   try {
     const registrations: Registration[] = [];
     sandbox.load(compile(source), libraryFor(registrations));

@@ -6,15 +6,12 @@ import { withCrypto } from '../../../env/crypto.ts';
 import type { Env } from '../../../env/env.ts';
 import { randomInt, randomUuid } from '../../../env/random.ts';
 import { attempt, messageOf } from '../../../lib/errors.ts';
-import type { IntlHost } from './host-intl.ts';
 
 export interface HostOptions {
   env: Pick<Env, 'clock' | 'random'>;
   print(text: string): void;
   /** Replaces `Math.random`, at the cost of a message for each number. */
   random?: () => number;
-  /** Provides `Intl`, whose results depend on the computer. */
-  intl?: IntlHost;
 }
 
 const urlParts = [
@@ -40,13 +37,12 @@ const maxRandomBytes = 65_536;
 /** A number in place of an array would allocate that many bytes. */
 const toBytes = (numbers: number[]) => new Uint8Array([...numbers]);
 
-export function hostFor({ env, print, random, intl }: HostOptions, library: object) {
+export function hostFor({ env, print, random }: HostOptions, library: object) {
   let fire: (id: number) => unknown;
   return {
     library,
     print: (text: string) => print(String(text)),
     random,
-    intl,
     now: () => env.clock.now(),
     onTimer(callback: typeof fire) {
       fire = callback;

@@ -5,7 +5,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Simulation } from '../../../env/simulated/simulation.ts';
 import { compile, loadEngine } from './engine.ts';
 import { failureOf } from './errors.ts';
-import { intlHost } from './host-intl.ts';
 import { Sandbox } from './sandbox.ts';
 
 /** Returns the program's output after a second. */
@@ -15,7 +14,6 @@ async function run(source: string, library: object = {}): Promise<string[]> {
   const sandbox = new Sandbox({
     engine: await loadEngine(),
     env: simulation.env('mine.ts'),
-    intl: intlHost,
     budget: { left: 1000 },
     print: (text) => lines.push(text),
     toError: failureOf,
@@ -48,41 +46,6 @@ test.each<() => unknown>([
     return [url, url.origin, url.hostname, url.searchParams.get('y'), [...url.searchParams], URL.canParse('b')];
   },
   () => [{ a: '1 2' }, [['a', 'b']], '?a=1&a=2'].map((query) => String(new URLSearchParams(query))),
-  () => {
-    const query = new URLSearchParams('b=1&a=2&b=0');
-    query.sort();
-    const pairs: string[] = [];
-    query.forEach((value, name) => void pairs.push(name + value));
-    return [pairs, query.size, [...query.keys(), ...query.values(), ...query.entries()]];
-  },
-  () => [
-    ['b', 'a10', 'a2', 'B'].sort((a, b) => a.localeCompare(b)),
-    ['a10', 'a2'].sort(new Intl.Collator('en', { numeric: true }).compare),
-    [(1234.5).toLocaleString('de'), (10n ** 20n).toLocaleString(), Number.NaN.toLocaleString('en')],
-    [new Date(0).toLocaleString(), new Date(0).toLocaleTimeString('en-GB', { timeZone: 'Asia/Tokyo' })],
-    [new Date(0), 1e12].map(Intl.DateTimeFormat('fr', { dateStyle: 'long' }).format),
-    [new Intl.RelativeTimeFormat('en').format(-2, 'day'), new Intl.ListFormat('en').format(new Set('abc'))],
-    [new Intl.PluralRules('en').select(1), new Intl.NumberFormat('en').resolvedOptions().locale],
-    [...new Intl.Segmenter('en', { granularity: 'word' }).segment('a b')].map(({ segment }) => segment),
-  ],
-  () => {
-    const target = new EventTarget();
-    const controller = new AbortController();
-    const signal = AbortSignal.any([controller.signal]);
-    const calls: unknown[] = [];
-    target.addEventListener('a', (event) => calls.push(event.type, event.target === target), { once: true });
-    target.addEventListener('a', (event) => calls.push((event as CustomEvent).detail), { signal });
-    signal.onabort = () => calls.push(signal.reason.name);
-    for (const detail of [1, 2]) target.dispatchEvent(new CustomEvent('a', { detail }));
-    controller.abort();
-    target.dispatchEvent(new Event('a'));
-    return [calls, signal.aborted, AbortSignal.abort('why').reason];
-  },
-  () =>
-    new Promise((resolve) => {
-      const signal = AbortSignal.timeout(5);
-      signal.addEventListener('abort', () => resolve([signal.reason.name, signal.reason instanceof DOMException]));
-    }),
   () =>
     new Promise((resolve) => {
       const calls: string[] = [];
@@ -94,24 +57,6 @@ test.each<() => unknown>([
   const source = `Promise.resolve((${work})()).then((value) => console.log(JSON.stringify(value)), console.log)`;
   const expected = JSON.stringify(await work());
   expect(await run(source)).toEqual([expected]);
-});
-
-test('the console has all its standard methods', async () => {
-  const source = `console.group('a'); console.count(); console.count(); console.groupEnd(); console.time('b');
-    setTimeout(() => console.timeEnd('b'), 20);`;
-  expect(await run(source)).toEqual(['a', 'default: 1', 'default: 2', 'b: 20 ms']);
-});
-
-test('Array.fromAsync awaits each item', async () => {
-  const source = `async function* items() { yield 1; yield 2; }
-    Promise.all([Array.fromAsync(items(), async (item, i) => item + i), Array.fromAsync([Promise.resolve(4)])])
-      .then(console.log);`;
-  expect(await run(source)).toEqual(['[[1,3],[4]]']);
-});
-
-test('the host calls only the listed classes and methods of Intl', () => {
-  expect(() => intlHost.call('["constructor"]', 'compare', [])).toThrow('there is no class');
-  expect(() => intlHost.call('["Collator"]', 'constructor', [])).toThrow('there is no method');
 });
 
 test('a result may be NaN or infinite', async () => {

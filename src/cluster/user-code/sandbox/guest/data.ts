@@ -43,15 +43,6 @@ export function dataGlobals(host: Host) {
     return copy;
   }
 
-  // QuickJS lacks it.
-  async function fromAsync(items: AsyncIterable<unknown>, map = (item: unknown, _index: number) => item) {
-    const result: unknown[] = [];
-    const iterable = items[Symbol.asyncIterator] ? items : Array.from(items as object as ArrayLike<unknown>);
-    for await (const item of iterable) result.push(await map(item, result.length));
-    return result;
-  }
-  Object.defineProperty(Array, 'fromAsync', { value: fromAsync, writable: true, configurable: true });
-
   return {
     structuredClone: <T>(value: T) => clone(value, new Map()) as T,
     atob: host.atob,

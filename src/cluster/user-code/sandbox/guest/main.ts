@@ -7,30 +7,29 @@
 import type * as Globals from '../../globals.ts';
 import type { Host } from '../host.ts';
 import { connect, type Send } from './connect.ts';
-import { consoleFor } from './console.ts';
 import { dataGlobals } from './data.ts';
-import { eventGlobals } from './events.ts';
-import { intlGlobals } from './intl.ts';
 import { timeGlobals } from './time.ts';
 import { urlGlobals } from './url.ts';
 
-const modules = { connect, consoleFor, dataGlobals, eventGlobals, intlGlobals, timeGlobals, urlGlobals };
+const modules = { connect, dataGlobals, timeGlobals, urlGlobals };
 
 function main(send: Send, guest: typeof modules): Send {
-  let log: (...values: unknown[]) => void;
+  let print: Host['print'];
+  const asText = (value: unknown) =>
+    typeof value === 'string' || value instanceof Error ? String(value) : (JSON.stringify(value) ?? String(value));
+  const log = (...values: unknown[]) => print(values.map(asText).join(' '));
+  const assert = (condition: unknown, ...values: unknown[]) => {
+    if (!condition) log('Assertion failed:', ...values);
+  };
 
   function install(host: Host) {
-    const console = guest.consoleFor(host);
-    log = console.log;
+    print = host.print;
     if (host.random) Math.random = host.random;
-    const time = guest.timeGlobals(host);
     const globals: typeof Globals = {
-      ...time,
+      ...guest.timeGlobals(host),
       ...guest.dataGlobals(host),
       ...guest.urlGlobals(host),
-      ...guest.eventGlobals(time.setTimeout, log),
-      ...(host.intl && guest.intlGlobals(host.intl, host.now)),
-      console,
+      console: { log, info: log, warn: log, error: log, debug: log, dir: log, table: log, trace: log, assert },
       self: globalThis,
     };
     const commonJs = {

@@ -22,9 +22,6 @@ export function urlGlobals({ parseUrl, changeUrl, parseQuery, formatQuery }: Hos
     getAll(name: string) {
       return [...this].flatMap(([key, value = '']) => (key === name ? [value] : []));
     }
-    get size() {
-      return [...this].length;
-    }
     has(name: string) {
       return this.get(name) !== null;
     }
@@ -40,23 +37,8 @@ export function urlGlobals({ parseUrl, changeUrl, parseQuery, formatQuery }: Hos
     delete(name: string) {
       this.#owner.search = formatQuery([...this].filter(([key]) => key !== name));
     }
-    sort() {
-      this.#owner.search = formatQuery([...this].sort(([a = ''], [b = '']) => Number(a > b) - Number(a < b)));
-    }
     toString() {
       return formatQuery([...this]);
-    }
-    forEach(callback: (value: string, name: string) => void) {
-      for (const [name = '', value = ''] of this) callback(value, name);
-    }
-    keys() {
-      return [...this].map(([name = '']) => name).values();
-    }
-    values() {
-      return [...this].map(([, value = '']) => value).values();
-    }
-    entries() {
-      return [...this].values();
     }
     [Symbol.iterator]() {
       return parseQuery(this.#owner.search).values();
@@ -82,9 +64,6 @@ export function urlGlobals({ parseUrl, changeUrl, parseQuery, formatQuery }: Hos
       this.searchParams = new URLSearchParams('', this);
     }
 
-    static parse(url: string, base?: string) {
-      return URL.canParse(url, base) ? new URL(url, base) : null;
-    }
     static canParse(url: string, base?: string) {
       return parseUrl(url, base) !== undefined;
     }
