@@ -158,6 +158,8 @@ export interface Mount {
   /** For a subPath, the start of `hostPath` that is the volume. No symlink may lead out of it. */
   volumePath?: string;
   readonly: boolean;
+  /** Further flags of mount(8), such as noexec. Only the Docker daemon of a Linux node sets them. */
+  flags?: string[];
   /** Mount propagation. Default: None. */
   propagation?: 'HostToContainer' | 'Bidirectional';
   /** The path is a block device of this number, which the container may open. */

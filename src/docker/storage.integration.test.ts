@@ -45,6 +45,16 @@ skipIf(noImage).describe('docker storage', { timeout: 120_000 }, () => {
     expect(await failure('docker run --rm -v a/b:/a busybox')).toContain('includes invalid characters');
   });
 
+  test('a tmpfs gets its mount flags', async () => {
+    const mounts = '--tmpfs /a:noexec,nosuid,nodev,size=4m --tmpfs /b:ro,noexec --tmpfs /c:noexec,exec';
+    const script = 'grep " /[abc] " /proc/mounts; cp /bin/busybox /a/true; /a/true; true';
+    const output = await ok(`docker run --rm ${mounts} busybox sh -c '${script}' 2>&1`);
+    expect(output).toMatch(/\/a tmpfs rw,nosuid,nodev,noexec,.*size=4096k/);
+    expect(output).toContain('/b tmpfs ro,noexec');
+    expect(output).toContain('/c tmpfs rw,relatime');
+    expect(output).toContain('/a/true: Permission denied');
+  });
+
   test("a bind mount shares the terminal's files in both directions, and nothing else", async () => {
     await ok(
       'mkdir app; echo old > app/a; echo gone > app/b; echo secret > key; ln -s ../key app/up; ln -s ~/key app/abs',

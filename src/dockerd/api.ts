@@ -59,7 +59,7 @@ export interface MountOptions {
   anonymous?: boolean;
   /** An empty volume is not filled from the image. */
   noCopy?: boolean;
-  /** Options of tmpfs(5), as in "size=16m,mode=700". */
+  /** Options of tmpfs(5) and mount flags, as in "size=16m,noexec". */
   tmpfs?: string;
 }
 

@@ -25,6 +25,18 @@ export interface MountNode {
   volumes: DockerdVolumes;
 }
 
+const mountFlag = /^(no)?(exec|suid|dev|atime)$/;
+
+/** The file system takes `data`, and the container's mount of it takes `flags`. */
+function tmpfsOptions({ tmpfs = '' }: MountOptions): { data: string; flags: string[] } {
+  const options = tmpfs.split(',');
+  const isInEffect = (flag: string) => options.lastIndexOf(flag) > options.lastIndexOf(flag.slice('no'.length));
+  return {
+    data: options.filter((option) => !mountFlag.test(option)).join(),
+    flags: ['noexec', 'nosuid', 'nodev', 'noatime'].filter(isInEffect),
+  };
+}
+
 type Release = () => Promise<void>;
 
 /** Unmounting fails if the machine has stopped, or another node has taken a volume over. */
@@ -73,12 +85,13 @@ export class ContainerMounts {
   /** Call before the container starts, and `endRun` afterwards, even if this fails. */
   async beginRun(container: Container): Promise<void> {
     await this.open(container, this.runReleases);
-    for (const [index, { type, tmpfs = '', target, cached }] of this.mounts.entries()) {
-      if (cached) this.runReleases.push(() => this.disconnect(String(index)));
-      if (type !== 'tmpfs') continue;
+    for (const [index, mount] of this.mounts.entries()) {
+      if (mount.cached) this.runReleases.push(() => this.disconnect(String(index)));
+      if (mount.type !== 'tmpfs') continue;
+      const { data } = tmpfsOptions(mount);
       const path = `${this.directory}/${index}`;
-      await this.node.agent.batch(['mkdir', path, '755', 'mount', 'tmpfs', path, 'tmpfs', tmpfs]).catch(() => {
-        throw new Error(`invalid tmpfs options for ${target}: ${tmpfs}`);
+      await this.node.agent.batch(['mkdir', path, '755', 'mount', 'tmpfs', path, 'tmpfs', data]).catch(() => {
+        throw new Error(`invalid tmpfs options for ${mount.target}: ${data}`);
       });
       this.runReleases.push(() => this.node.agent.batch(['umount', path]));
     }
@@ -192,6 +205,7 @@ export class ContainerMounts {
         containerPath: cleanPath(mount.target),
         hostPath: this.hostPathOf(mount, index),
         readonly: mount.readOnly ?? false,
+        flags: tmpfsOptions(mount).flags,
       });
     }
     return mounts;

@@ -67,12 +67,10 @@ function parseMount(text: string, folder: string): MountOptions {
   return { type, source: absolute(source, folder), mustExist: true, ...options };
 }
 
-const genericMountOption = /^(r[ow]|(no)?(exec|suid|dev|atime))$/;
-
 export function parseTmpfs(text: string): MountOptions {
   const [target = '', ...rest] = text.split(':');
   const options = rest.join(':').split(',');
-  const tmpfs = options.filter((option) => option !== '' && !genericMountOption.test(option)).join();
+  const tmpfs = options.filter((option) => !['', 'ro', 'rw'].includes(option)).join();
   return { type: 'tmpfs', target, readOnly: options.includes('ro'), tmpfs };
 }
 

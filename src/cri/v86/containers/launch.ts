@@ -22,6 +22,7 @@ const maxShares = 262_144;
 const minWeight = 1;
 const maxWeight = 10_000;
 const defaultPeriodMicroseconds = 100_000;
+const plainBindOption = /^(rbind|rprivate|rslave|rshared|ro|rw)$/;
 const devDirectory = /^\/+dev\/*$/;
 
 /** The conversion that runtimes use between cgroup v1 shares and v2 weight. */
@@ -42,14 +43,18 @@ export function cgroupFiles(resources: LinuxContainerResources): [name: string, 
 }
 
 /**
- * Whether the container is unprivileged and has no terminal, devices, mount propagation, shared PID namespace or mount
- * over /dev.
+ * Whether the container is unprivileged and has no terminal, devices, mount propagation, shared PID namespace, mount over
+ * /dev or bind mount with flags such as noexec.
  */
 function isOrdinary({ process, linux, mounts }: ContainerSpec): boolean {
   const hasOwnProcesses = linux.namespaces.some(({ type, path }) => type === 'pid' && !path);
   const isSpecial = process.terminal || linux.rootfsPropagation || linux.devices.length > 0;
-  const coversDev = mounts.some(({ type, destination }) => type === 'bind' && devDirectory.test(destination));
-  return hasOwnProcesses && !isSpecial && !coversDev && !linux.resources.devices.some(({ allow }) => allow);
+  const binds = mounts.filter(({ type }) => type === 'bind');
+  const hasSpecialBind = binds.some(
+    ({ destination, options }) =>
+      devDirectory.test(destination) || !options.every((each) => plainBindOption.test(each)),
+  );
+  return hasOwnProcesses && !isSpecial && !hasSpecialBind && !linux.resources.devices.some(({ allow }) => allow);
 }
 
 function mountKeys({ source, type, options, destination }: SpecMount): string[] {

@@ -86,7 +86,7 @@ const bind = (mount: Mount): SpecMount => ({
   destination: mount.containerPath,
   type: 'bind',
   source: mount.hostPath,
-  options: ['rbind', propagation[mount.propagation ?? 'None'], mount.readonly ? 'ro' : 'rw'],
+  options: ['rbind', propagation[mount.propagation ?? 'None'], mount.readonly ? 'ro' : 'rw', ...(mount.flags ?? [])],
 });
 
 /** The specification; `root.path` is "rootfs" beside it. */
