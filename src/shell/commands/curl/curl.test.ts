@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { unwrap, visitorHeader, wrap } from '../../../api/endpoints/visitor.ts';
+import { openTerminal } from '../../../helm/testing/terminal.ts';
 import { runKubectl } from '../../../kubectl/index.ts';
 import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
@@ -79,6 +80,11 @@ test.each([
   const output = await run(`${line}; printf $?`);
   expect(output).toContain(message);
   expect([output[0], requests]).toEqual(['2', []]);
+});
+
+test('Ctrl-C stops a long range of URLs that fail at once', async () => {
+  const { code } = await openTerminal().run('curl -s "http://a:99999/[1-20000]"', AbortSignal.timeout(50));
+  expect(code).toBe(130);
 });
 
 test('wget does not replace an existing file', async () => {

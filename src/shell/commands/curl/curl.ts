@@ -13,6 +13,7 @@ import { statusText } from '../../../lib/http/status-text.ts';
 import { expandEscapes } from '../../builtins/escapes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
+import { throttle } from '../../interpreter/limits.ts';
 import { encodeValue, wellFormed } from '../../interpreter/raw-bytes.ts';
 import { collector } from '../../interpreter/streams.ts';
 import { describeFailure, identifyAttempt } from '../why/failed-commands.ts';
@@ -365,6 +366,8 @@ async function transferAll(line: CommandLine, run: CommandContext): Promise<numb
   const dumpedHeads: string[] = [];
   let code = 0;
   for (const request of requestsOf(line)) {
+    // Requests that fail at once would never yield to Ctrl-C.
+    await throttle(run);
     if (run.signal?.aborted) return exitCodes.interrupted;
     code = await transfer(request, run, dumpedHeads);
     if (code !== 0 && line.switches.has('fail-early')) break;
