@@ -83,9 +83,15 @@ test.for([
 
 test.for<[string, Partial<Evidence>]>([
   ['no Pool/a', { hasExisted: true }],
-  ['Queue/a status.phase != Failed', { objects: [{ status: { phase: 'Ready' } }] }],
+  ['no Queue/a status.phase = Failed', { objects: [{ status: { phase: 'Ready' } }] }],
 ])('%s cannot pass until the cluster confirms its names', ([check, evidence]) => {
   expect(problemOf(check)).toBeUndefined();
   expect(problemOf(check, emptyCluster)).toContain('unknown');
   expect(problemOf(check, { ...emptyCluster, ...evidence })).toBeUndefined();
+});
+
+test('an undeclared field with != is judged only once there is an object', () => {
+  const check = 'Queue/a status.phase != Failed';
+  expect(problemOf(check, emptyCluster)).toBeUndefined();
+  expect(problemOf(check, { ...emptyCluster, objects: [{ status: {} }] })).toContain('unknown field "phase"');
 });

@@ -135,8 +135,15 @@ export class Vocabulary {
     return !wouldPass && this.#mentions(kind.split('.')[0]!) ? undefined : this.#unknownKind(kind, evidence);
   }
 
-  #fieldProblem(condition: Condition, field: FieldTest, kinds: KnownKind[], evidence?: Evidence): string | undefined {
+  #fieldProblem(
+    condition: ObjectCondition & Condition,
+    field: FieldTest,
+    kinds: KnownKind[],
+    evidence?: Evidence,
+  ): string | undefined {
     const isRisky = holdsByAbsence(condition);
+    // Without an object, it cannot pass, and nothing shows that the field is wrong.
+    const awaitsObject = condition.count.number > 0 && evidence?.objects.length === 0;
 
     const problemIn = (lookup: Lookup, { origin }: KnownKind): string | undefined => {
       const mayBeAdded = origin === 'custom' && !isRisky;
@@ -144,7 +151,8 @@ export class Vocabulary {
       if (lookup.type === 'unknown') return mayBeAdded && this.#mentions(lookup.name) ? undefined : lookup.problem;
 
       const isSeen = evidence?.objects.some((object) => valueAt(object, field.steps) !== undefined);
-      const unseen = isRisky && isSeen === false ? lookup.names.find((name) => !this.#mentions(name)) : undefined;
+      const unseen =
+        isRisky && !awaitsObject && isSeen === false ? lookup.names.find((name) => !this.#mentions(name)) : undefined;
       return (
         unseen && `unknown field "${unseen}": no schema declares it, no object has it, and the lesson never names it`
       );
