@@ -14,8 +14,6 @@ test.for<[object, number, number]>([
   [{ mem_limit: '64m', cpus: 0.5 }, 64 * mebibyte, 0.5],
   [{ mem_limit: -1 }, 0, 0],
   [limits({ memory: '32M', cpus: '0.25' }), 32 * mebibyte, 0.25],
-  [{ mem_limit: '64m', ...limits({ cpus: '0.25' }) }, 64 * mebibyte, 0.25],
-  [{ mem_limit: '64m', ...limits({ memory: '32m' }) }, 32 * mebibyte, 0],
 ])('%j limits memory to %d and CPUs to %d', async ([service, memory, cpus]) => {
   expect(await optionsOf(service)).toMatchObject({ memory, cpus });
 });
@@ -31,11 +29,10 @@ test("run's capabilities override the service's", async () => {
   expect(options).toMatchObject({ capAdd: ['SYS_TIME', 'CHOWN'], capDrop: ['NET_ADMIN'] });
 });
 
-test("a link from the host's network is ignored with a warning", async () => {
+test("a link from the host's network is refused", async () => {
   const services = { web: { image: 'web', network_mode: 'host', links: ['db'] }, db: { image: 'web' } };
-  const { created, output } = await runWithFakeDaemon('up --no-deps web', services, { local: ['web'] });
-  expect(created?.links).toEqual([]);
-  expect(output).toContain('The link from "web" to "db" is ignored');
+  const { error } = await runWithFakeDaemon('up --no-deps web', services, { local: ['web'] });
+  expect(error).toContain('"web" cannot link to "db"');
 });
 
 test.for<[object, object]>([

@@ -4,7 +4,6 @@ import type { Context } from '../docker/client.ts';
 import type { ContainerOptions } from '../dockerd/api.ts';
 import { replicasOf } from './labels.ts';
 import type { Model } from './loader/schema.ts';
-import { warn } from './output.ts';
 import { containersOf } from './project.ts';
 
 type Links = NonNullable<ContainerOptions['links']>;
@@ -19,8 +18,7 @@ async function targetsOf(context: Context, model: Model, key: string, target: st
   if (mode === 'bridge' && model.services[target]?.network_mode === 'bridge') {
     return replicasOf(await containersOf(context, model.name), target).map(({ status }) => status.id);
   }
-  warn(context, `The link from "${key}" to "${target}" is ignored: they share no network. Real Compose fails here.`);
-  return [];
+  throw new Error(`service "${key}" cannot link to "${target}", as they share no network`);
 }
 
 /** `replica` is the number of the linking container. */

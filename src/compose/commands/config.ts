@@ -15,7 +15,18 @@ function sorted<T>(table: Record<string, T>, keys = Object.keys(table)): Record<
 }
 
 /** The mappings whose keys are names that the user chose. */
-const tables = ['environment', 'labels', 'args', 'depends_on', 'networks', 'services', 'volumes', 'secrets', 'configs'];
+const tables = [
+  'environment',
+  'labels',
+  'annotations',
+  'args',
+  'depends_on',
+  'networks',
+  'services',
+  'volumes',
+  'secrets',
+  'configs',
+];
 /** Compose omits empty fields, except these, whose emptiness has a meaning. */
 const alwaysShown = [
   'command',

@@ -1,6 +1,7 @@
-// Warns about the contradictions in a merged project that Compose refuses. Each has a harmless meaning here.
+// Finds the contradictions in a merged project that Compose refuses. One that would lose a value is an error here too.
 
-import { type Scope, tolerate } from './rules.ts';
+import { invalidService } from './references.ts';
+import { errorAt, type Scope, tolerate } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
 interface LoadedProject {
@@ -15,13 +16,29 @@ type Warn = Scope['warn'];
 /** A key, and what is wrong with it. */
 type Contradiction = [key: string, problem: string];
 
-function* limitContradictions({ cpus, mem_limit = '0', pids_limit, deploy }: Service): Generator<Contradiction> {
+/** The keys that `deploy` contradicts, each with the key that it has there. */
+function* keysOverriddenByDeploy({ cpus, mem_limit = '0', pids_limit, scale, deploy }: Service): Generator<string[]> {
+  if (scale !== undefined && scale !== (deploy?.replicas ?? scale)) yield ['scale', 'replicas'];
   const limits = deploy?.resources?.limits;
   if (!limits) return;
-  const distinct = (key: string) => `and deploy.resources.limits.${key} have distinct values`;
-  if (cpus && cpus !== limits.cpus) yield ['cpus', distinct('cpus')];
-  if (mem_limit !== '0' && mem_limit !== limits.memory) yield ['mem_limit', distinct('memory')];
-  if (pids_limit && pids_limit !== limits.pids) yield ['pids_limit', distinct('pids')];
+  if (cpus && cpus !== limits.cpus) yield ['cpus', 'resources.limits.cpus'];
+  if (mem_limit !== '0' && mem_limit !== limits.memory) yield ['mem_limit', 'resources.limits.memory'];
+  if (pids_limit && pids_limit !== limits.pids) yield ['pids_limit', 'resources.limits.pids'];
+}
+
+function refuseConflicts(name: string, service: Service, declared: Set<string>): void {
+  const { network_mode, networks = {}, depends_on = {} } = service;
+  if (network_mode && Object.keys(networks).length > 0) {
+    const problem = `service ${name} declares mutually exclusive \`network_mode\` and \`networks\``;
+    throw errorAt(['services', name, 'network_mode'], `${problem}: invalid compose project`);
+  }
+  const [[key, deployKey] = []] = keysOverriddenByDeploy(service);
+  if (key) {
+    const problem = `services.${name}: can't set distinct values on '${key}' and 'deploy.${deployKey}'`;
+    throw errorAt(['services', name, key], `${problem}: invalid compose project`);
+  }
+  const missing = Object.keys(depends_on).find((dependency) => !declared.has(dependency));
+  if (missing) throw invalidService(name, `depends on undefined service "${missing}"`, 'depends_on');
 }
 
 function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<Contradiction> {
@@ -37,14 +54,10 @@ function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<
 }
 
 function* serviceContradictions(service: Service): Generator<Contradiction> {
-  const { network_mode, networks = {}, container_name, deploy, scale } = service;
-  const replicas = deploy?.replicas ?? scale;
-  if (network_mode && Object.keys(networks).length > 0) yield ['network_mode', 'and networks are mutually exclusive'];
-  if (scale !== undefined && scale !== replicas) yield ['scale', 'and deploy.replicas have distinct values'];
-  if (container_name && (replicas ?? 1) > 1) {
+  const { container_name, deploy, scale } = service;
+  if (container_name && (deploy?.replicas ?? scale ?? 1) > 1) {
     yield ['container_name', 'must be unique, but deploy.replicas is above 1'];
   }
-  yield* limitContradictions(service);
   yield* mountContradictions(service);
 }
 
@@ -53,10 +66,11 @@ function checkServices(project: LoadedProject, warn: Warn): void {
   const declared = new Set(project.declared);
   for (const name of active) {
     const service = project.model.services[name]!;
+    refuseConflicts(name, service, declared);
     const contradictions = [...serviceContradictions(service)];
     for (const [dependency, { required }] of Object.entries(service.depends_on ?? {})) {
-      if ((required ? active : declared).has(dependency)) continue;
-      contradictions.push(['depends_on', `has the undefined or disabled service "${dependency}"`]);
+      if (!required || active.has(dependency)) continue;
+      contradictions.push(['depends_on', `has the disabled service "${dependency}"`]);
     }
     for (const [key, problem] of contradictions) tolerate({ path: ['services', name, key], warn }, problem);
   }
@@ -77,7 +91,8 @@ function checkResources({ volumes, secrets, configs }: Model, warn: Warn): void 
   for (const [name, { external, name: _, ...others }] of Object.entries(volumes)) {
     const conflicting = Object.keys(others).find((key) => !key.startsWith('x-'));
     if (!external || !conflicting) continue;
-    tolerate({ path: ['volumes', name], warn }, `has the conflicting parameters "external" and "${conflicting}"`);
+    const problem = `conflicting parameters "external" and "${conflicting}" specified`;
+    throw errorAt(['volumes', name], `volumes.${name}: ${problem}`);
   }
   for (const [kind, resources] of Object.entries({ secrets, configs })) {
     for (const [name, { file, external }] of Object.entries(resources)) {

@@ -4,22 +4,18 @@ import { plainLines } from '../../lib/encoding/text.ts';
 import type { ProjectFiles } from './files.ts';
 import { maxExpandedSize, type Reporter } from './reporter.ts';
 import { errorAt, type Path } from './rules.ts';
-import { parseDocuments, type Source, sourcesOf } from './source.ts';
+import { type Source, sourcesOf } from './source.ts';
 
 export class ComposeDocuments {
-  /** Whether a file that has been read has several documents. */
-  hasLaterDocuments = false;
   /** By absolute path, in the order of reading. */
   readonly byFile = new Map<string, Source[]>();
   private readonly files: ProjectFiles;
   private readonly reporter: Reporter;
-  private readonly maxDocuments: number;
   private totalLength = 0;
 
-  constructor(files: ProjectFiles, reporter: Reporter, maxDocuments: number) {
+  constructor(files: ProjectFiles, reporter: Reporter) {
     this.files = files;
     this.reporter = reporter;
-    this.maxDocuments = maxDocuments;
   }
 
   /** `namedAt` is the key that refers to the file, if one does. */
@@ -33,11 +29,7 @@ export class ComposeDocuments {
     if (this.totalLength > maxExpandedSize) {
       throw errorAt(namedAt, `the Compose files are larger than ${maxExpandedSize / 1e6} MB`);
     }
-    const text = plainLines(content);
-    const documents = parseDocuments(text);
-    this.hasLaterDocuments ||= documents.length > 1;
-    const used = documents.slice(0, this.maxDocuments);
-    const sources = sourcesOf(file, text, used, (message, at) => this.reporter.warn(message, at));
+    const sources = sourcesOf(file, plainLines(content), (message, at) => this.reporter.warn(message, at));
     this.byFile.set(file, sources);
     return sources;
   }

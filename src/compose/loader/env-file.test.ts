@@ -30,11 +30,11 @@ describe('format: raw', () => {
     });
   });
 
-  test('has no effect on a file that Compose refuses as raw', async () => {
-    expect(await loadRaw('export A="a"')).toMatchObject({
-      environment: { A: 'a' },
-      warnings: [expect.stringContaining('"export A"')],
-    });
+  test.for([
+    ['export A="a"', "variable 'export A' contains whitespaces"],
+    ['=a', "no variable name on line '=a'"],
+  ])('refuses %s', async ([line, message]) => {
+    await expect(loadRaw(`B=b\n${line}`)).rejects.toMatchObject({ message, at: { line: 2 } });
   });
 });
 
@@ -44,10 +44,6 @@ test('reads a quoted value of 1 MB', async () => {
 });
 
 test.for<[string, string | Uint8Array, string]>([
-  ['after the closing quote', 'A="a";', 'a'],
-  ['after the closing quote', 'A="a"k:"v\nB="b"', 'a'],
-  ['does not escape a single quote', "A='C:\\dir\\'", 'C:\\dir\\'],
-  ['does not escape a single quote', "DIR='C:\\dir\\'\nA='b c'", 'b c'],
   ['Save it as UTF-8', Buffer.from('\ufeffA=é', 'utf16le'), 'é'],
   ['ends its lines with CR', Buffer.from('A=a\rB=b\r'), 'a'],
 ])('accepts what Compose does not, and warns: %s', async ([warning, content, value]) => {
@@ -61,6 +57,8 @@ test.for([
   ['A!=1', 'unexpected character "!" in variable name "A!=1"'],
   ['set A=1', 'key cannot contain a space'],
   ['A="open', 'unterminated quoted value "open'],
+  ['A="a";', 'unexpected character ";"'],
+  ["A='C:\\dir\\'", 'unterminated quoted value'],
   ['A=${', 'invalid interpolation format'],
   ['```', 'Markdown code fence'],
 ])('refuses %s, and names its line', async ([line, message]) => {

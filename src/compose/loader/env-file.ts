@@ -2,7 +2,7 @@
 
 import { markdownFence } from './pasted-text.ts';
 import { valueOverhead } from './reporter.ts';
-import { errorIn, hasPlace, type Place, refusedByCompose } from './rules.ts';
+import { errorIn, type Place, refusedByCompose } from './rules.ts';
 import { InterpolationError, interpolate, UnsetVariableError, type Variables } from './variables.ts';
 
 export interface EnvFileContext extends Omit<Variables, 'tolerate'> {
@@ -27,23 +27,18 @@ function unescapeSequence(sequence: string, octal?: string): string {
   return /^[0-3][0-7]{2}$/.test(octal) ? String.fromCharCode(Number.parseInt(octal, 8)) : `\\${octal}`;
 }
 
-/** The lenient dialect has no escapes in single quotes, and ignores the text after a closing quote. */
-type Dialect = 'compose' | 'lenient';
-
 class EnvFileParser {
   private readonly file: string;
   private readonly text: string;
   private readonly context: EnvFileContext;
-  private readonly dialect: Dialect;
   private readonly variables: Variables;
   private position = 0;
   private line = 1;
 
-  constructor(file: string, text: string, context: EnvFileContext, dialect: Dialect) {
+  constructor(file: string, text: string, context: EnvFileContext) {
     this.file = file;
     this.text = text;
     this.context = context;
-    this.dialect = dialect;
     this.variables = { ...context, tolerate: (problem) => this.tolerate(`a value ${problem}`) };
   }
 
@@ -71,7 +66,6 @@ class EnvFileParser {
       const quote = this.text[this.position];
       const isQuoted = quote === '"' || quote === "'";
       yield [name, isQuoted ? this.quotedValue(quote) : this.unquotedValue()];
-      if (this.dialect === 'lenient') this.take(restOfLine);
     }
   }
 
@@ -121,15 +115,11 @@ class EnvFileParser {
     return this.interpolate(beforeComment.trimEnd());
   }
 
-  private hasEscapes(quote: string): boolean {
-    return quote === '"' || this.dialect === 'compose';
-  }
-
   private closingQuote(quote: string): number {
     const { text, position } = this;
     for (let index = position + 1; index < text.length; index++) {
       if (text[index] === quote) return index;
-      if (text[index] === '\\' && this.hasEscapes(quote)) index++;
+      if (text[index] === '\\') index++;
     }
     throw errorIn(this.place(), `unterminated quoted value ${this.lineFrom(position)}`);
   }
@@ -156,35 +146,9 @@ class EnvFileParser {
 
 /** Adds the file's variables to `values`. In references, those of `context` take precedence. */
 export function parseEnvFile(file: string, text: string, context: EnvFileContext, values: Map<string, string>): void {
-  function parse(dialect: Dialect): Map<string, string> {
-    const own = new Map<string, string>();
-    const get = (name: string) => context.get(name) ?? own.get(name) ?? values.get(name);
-    for (const [name, value] of new EnvFileParser(file, text, { ...context, get }, dialect).assignments()) {
-      context.countSize(valueOverhead);
-      own.set(name, value);
-    }
-    return own;
+  const get = (name: string) => context.get(name) ?? values.get(name);
+  for (const [name, value] of new EnvFileParser(file, text, { ...context, get }).assignments()) {
+    context.countSize(valueOverhead);
+    values.set(name, value);
   }
-
-  /** An earlier release had the lenient dialect. If that fails too, Compose's error applies. */
-  function parseLeniently(error: unknown): Map<string, string> {
-    if (!hasPlace(error)) throw error;
-    try {
-      const own = parse('lenient');
-      const effect =
-        'Here, the text after the closing quote is ignored, and a backslash does not escape a single quote';
-      context.warn(`${refusedByCompose(error.message)}. ${effect}`, error.at);
-      return own;
-    } catch (lenientError) {
-      throw hasPlace(lenientError) ? error : lenientError;
-    }
-  }
-
-  let own: Map<string, string>;
-  try {
-    own = parse('compose');
-  } catch (error) {
-    own = parseLeniently(error);
-  }
-  for (const [name, value] of own) values.set(name, value);
 }

@@ -80,10 +80,8 @@ describe('an override', () => {
     ['Some notes', 4],
     ['[unclosed', 5],
     ['services: {db: {user: a}}', 5],
-  ])('in the document %j is ignored', async ([text, line]) => {
-    const { services, warnings } = await loadFiles({ 'compose.yaml': `${withImage()}\n---\n${text}` });
-    expect(Object.keys(services)).toEqual(['web']);
-    expect(warnings).toMatchObject([{ message: expect.stringContaining('Only the first document'), at: { line } }]);
+  ])('in the document %j is refused', async ([text, line]) => {
+    await expect(loadFiles({ 'compose.yaml': `${withImage()}\n---\n${text}` })).rejects.toMatchObject({ at: { line } });
   });
 
   test('replaces a mount with a Windows path', async () => {
@@ -120,6 +118,11 @@ test.for<[string, string, number, RegExp]>([
   ['typographic quotes', withImage('ports:', '  - “80:80”'), 5, /typographic quotes/],
   ['a repeated key', withImage('image: redis'), 4, /"image" already defined at line 3/],
   ['a bind mount without a source', withImage('volumes: [{type: bind, target: /a}]'), 4, /needs a source/],
+  ['a further colon', withImage('volumes: ["./a:/a:ro:z"]'), 4, /too many colons/],
+  ['a misspelt mount option', withImage('volumes: ["./a:/a:readonly"]'), 4, /"readonly", which is unknown/],
+  ['a host without an address', withImage('extra_hosts: [a]'), 4, /missing IP/],
+  ['two limits', withImage('cpus: 1', 'deploy: {resources: {limits: {cpus: "2"}}}'), 4, /distinct values on 'cpus'/],
+  ['networks with a mode', withImage('network_mode: host', 'networks: [default]'), 4, /mutually exclusive/],
   ['a Windows path', withImage(String.raw`volumes: ['C:\app:/app']`), 4, /Windows path/],
 ])('names %s and its line', async ([, text, line, cause]) => {
   await expect(loadFiles({ 'compose.yaml': text })).rejects.toMatchObject({

@@ -12,10 +12,10 @@ import { enabledServices, profilesOf } from './profiles.ts';
 import { type EnvFile, ProjectVariables } from './project-variables.ts';
 import { checkReferences, removeDisabledDependencies, withDependencies } from './references.ts';
 import { type Problem, Reporter } from './reporter.ts';
-import { errorAt, hasPlace, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
+import { errorAt, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Source } from './source.ts';
-import { refuseUnsupported, UnsupportedKeys } from './unsupported.ts';
+import { refuseUnsupported } from './unsupported.ts';
 
 export interface Project {
   /** Has only the services that the profiles enable. */
@@ -51,30 +51,28 @@ const invalidNameCharacters = /^[\W_]+|[^\w-]/g;
 const maxServices = 1000;
 
 class Loader {
-  readonly warnings: Problem[] = [];
-  readonly documents: ComposeDocuments;
+  private readonly documents: ComposeDocuments;
   private readonly options: Options;
   private readonly reporter: Reporter;
   private readonly variables: ProjectVariables;
   private readonly warn: Scope['warn'];
 
-  constructor(options: Options, maxDocuments: number) {
-    const reporter = new Reporter((problem) => this.warnings.push(problem));
+  constructor(options: Options) {
+    const reporter = new Reporter(options.warn);
     const files = new ProjectFiles(options.read, reporter);
     const environment = new Map(Object.entries(options.environment));
     this.options = options;
     this.reporter = reporter;
-    this.documents = new ComposeDocuments(files, reporter, maxDocuments);
+    this.documents = new ComposeDocuments(files, reporter);
     this.variables = new ProjectVariables((name) => environment.get(name), files, reporter);
     this.warn = (message: string, path: Path) => reporter.warn(message, path);
   }
 
-  async load(): Promise<Project | Error> {
+  async load(): Promise<Project> {
     try {
       return await this.readProject();
     } catch (error) {
-      if (!(error instanceof Error)) throw error;
-      return this.reporter.explain(error);
+      throw error instanceof Error ? this.reporter.explain(error) : error;
     }
   }
 
@@ -188,26 +186,5 @@ class Loader {
   }
 }
 
-/** An earlier release read only the first document of a file, so an error that the others cause is a warning. */
-async function loadFirstDocuments(options: Options, cause: Problem): Promise<Project | undefined> {
-  const loader = new Loader(options, 1);
-  const result = await loader.load();
-  if (result instanceof Error) return undefined;
-  for (const warning of loader.warnings) options.warn(warning);
-  options.warn({ message: `${cause.message}. Only the first document of each file is used`, at: cause.at });
-  return result;
-}
-
 /** Rejects with a `Problem`. */
-export async function loadProject(options: Options): Promise<Project> {
-  const loader = new Loader(options, Infinity);
-  const result = await loader.load();
-  // Dropping the document would drop the unsupported key with success.
-  if (hasPlace(result) && loader.documents.hasLaterDocuments && !(result instanceof UnsupportedKeys)) {
-    const project = await loadFirstDocuments(options, result);
-    if (project) return project;
-  }
-  for (const warning of loader.warnings) options.warn(warning);
-  if (result instanceof Error) throw result;
-  return result;
-}
+export const loadProject = (options: Options): Promise<Project> => new Loader(options).load();

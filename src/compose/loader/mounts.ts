@@ -12,12 +12,15 @@ import {
   type Scope,
   text,
   tolerate,
+  Unsupported,
 } from './rules.ts';
 import { byteSize, flag, hostPath, number } from './value-rules.ts';
 
 export const isDriveLetter = (source: string): boolean => /^\p{L}$/u.test(source);
 
 const propagationMode = /^r?(private|shared|slave)$/;
+/** Only the first three have an effect here. */
+const plainOptions = ['ro', 'rw', 'nocopy', 'z', 'Z', 'U', 'cached', 'delegated', 'consistent'];
 const windowsPath = /^[a-z]:(\\|\/[^:]*:\/)/i;
 
 function parseMountOptions(optionText: string, scope: Scope) {
@@ -25,6 +28,10 @@ function parseMountOptions(optionText: string, scope: Scope) {
   if (options.length !== optionText.split(',').length) {
     scope.warn(`${scope.path.join('.')} needs commas between its options, or Docker Compose ignores them`, scope.path);
   }
+  // Compose ignores an unknown option, so a misspelt "ro" would leave the mount writable.
+  const unknown = options.find((option) => option && !plainOptions.includes(option) && !propagationMode.test(option));
+  if (unknown) throw new Unsupported(scope.path, `has the option "${unknown}", which is unknown or not supported here`);
+
   const selinux = options.findLast((option) => option === 'z' || option === 'Z');
   const propagation = options.findLast((option) => propagationMode.test(option));
   const access = options.findLast((option) => option === 'ro' || option === 'rw');
@@ -41,9 +48,10 @@ function parseMount(value: string, scope: Scope): object {
   const parts = value.split(':');
   if (parts.includes('')) throw errorAt(path, `invalid spec: ${value}: empty section between colons`);
   if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
-  if (parts.length > 3 && !windowsPath.test(value)) tolerate(scope, `has too many colons: ${value}`);
+  if (parts.length > 3 && !windowsPath.test(value)) throw errorAt(path, `invalid spec: ${value}: too many colons`);
 
-  const [source = '', target, optionText = ''] = parts;
+  // A Windows path is refused later, unless an override replaces it.
+  const [source = '', target, optionText = ''] = windowsPath.test(value) ? parts.slice(0, 2) : parts;
   if (isDriveLetter(source)) {
     scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
   }

@@ -72,7 +72,6 @@ function removeReplacedItems(service: Service): void {
 /** Turns HOST:IP or HOST=IP,IP into a HOST=IP for each address. */
 function hostEntries(line: string, { countSize }: Values): string[] {
   const separator = line.indexOf(line.includes('=') ? '=' : ':');
-  if (separator === -1) return [line];
   const host = line.slice(0, separator);
   const addresses = line.slice(separator + 1).split(',');
   countSize((valueOverhead + host.length) * (addresses.length - 1));

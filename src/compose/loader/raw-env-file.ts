@@ -2,9 +2,9 @@
 
 import { envLines } from '../../lib/encoding/env-lines.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
-import { type EnvFileContext, parseEnvFile } from './env-file.ts';
+import type { EnvFileContext } from './env-file.ts';
 import { valueOverhead } from './reporter.ts';
-import { refusedByCompose } from './rules.ts';
+import { errorIn } from './rules.ts';
 import { parseAssignment } from './short-syntax.ts';
 
 /** Adds the file's variables to `values`. */
@@ -14,17 +14,14 @@ export function parseRawEnvFile(
   context: EnvFileContext,
   values: Map<string, string>,
 ): void {
-  const assignments = envLines(plainLines(text)).map(parseAssignment);
-  const invalid = assignments.find(([name]) => name === '' || /[ \t]/.test(name));
-  if (invalid) {
-    // An earlier release ignored the format.
-    const problem = `format: raw is ignored, as it does not allow the variable name "${invalid[0]}"`;
-    context.warn(refusedByCompose(problem), { file, line: 1 });
-    parseEnvFile(file, text, context, values);
-    return;
-  }
-
-  for (const [name, written] of assignments) {
+  const lines = plainLines(text);
+  for (const line of envLines(lines)) {
+    const [name, written] = parseAssignment(line);
+    if (name === '' || /[ \t]/.test(name)) {
+      const problem = name ? `variable '${name}' contains whitespaces` : `no variable name on line '${line}'`;
+      const index = lines.split('\n').findIndex((each) => envLines(each)[0] === line);
+      throw errorIn({ file, line: index + 1 }, problem);
+    }
     const inherited = written === null ? context.get(name) : undefined;
     context.countSize(valueOverhead + (inherited?.length ?? 0));
     const value = written ?? inherited;

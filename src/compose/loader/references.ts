@@ -26,7 +26,7 @@ export function usedResources(model: Model, services: string[], kind: ResourceKi
   return [...new Set(keys)];
 }
 
-function invalidService(name: string, problem: string, ...path: string[]): Error {
+export function invalidService(name: string, problem: string, ...path: string[]): Error {
   const message = `service "${name}" ${problem}: invalid compose project`;
   return errorAt(['services', name, ...path], message);
 }

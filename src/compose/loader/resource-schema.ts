@@ -1,7 +1,7 @@
 // The supported keys of the top-level networks, volumes, secrets and configs.
 
 import { labels } from './assignments.ts';
-import { fields, limitedTo, ownValue, type Rule, table, text, tolerate } from './rules.ts';
+import { errorAt, fields, limitedTo, ownValue, type Rule, table, text, tolerate } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { flag, hostPath } from './value-rules.ts';
 
@@ -29,7 +29,8 @@ function resources<Rules extends Record<string, Rule>>(rules: Rules) {
       base: undefined,
     });
     const ownName = value['name'] ?? ownValue(scope.base, 'name') ?? name;
-    if (name && name !== ownName) tolerate(scope, 'has a name and an external.name that conflict');
+    if (name && name !== ownName)
+      throw errorAt(scope.path, `${scope.path.join('.')}: name and external.name conflict; only use name`);
     return { ...resource({ ...value, ...(name && { name }), external: true }, scope), ...others };
   });
 }
@@ -37,6 +38,7 @@ function resources<Rules extends Record<string, Rule>>(rules: Rules) {
 export const resourceRules = {
   networks: resources({
     driver: limitedTo(text, 'bridge'),
+    ipam: fields({ driver: limitedTo(text, 'default') }),
     internal: limitedTo(flag, false),
     enable_ipv4: limitedTo(flag, true),
     enable_ipv6: limitedTo(flag, false),

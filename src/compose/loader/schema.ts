@@ -107,7 +107,7 @@ const extraHosts: Rule<string[]> = (value, scope) => {
     return addresses.flatMap(([host, ips]) => ips.map((ip) => `${host}=${ip}`));
   }
   const lines = texts(value, scope);
-  if (lines.some((line) => !/[:=]/.test(line))) tolerate(scope, 'has an invalid additional host, missing IP');
+  if (lines.some((line) => !/[:=]/.test(line))) fail(scope, 'has an invalid additional host, missing IP');
   if (new Set(lines).size < lines.length) tolerate(scope, 'has equal items');
   return lines;
 };
@@ -191,10 +191,12 @@ const securityOption: Rule<string> = (value, scope) => {
   throw new Unsupported(scope.path, `"${option}" is not supported here`);
 };
 
+const logOptions = 'max-size max-file compress tag labels labels-regex env env-regex mode max-buffer-size'.split(' ');
+
 /** Both drivers keep the output for `logs`. Their options only set how it is stored. */
 const logging = fields({
   driver: limitedTo(text, 'json-file', 'local'),
-  options: fields({ 'max-size': scalar, 'max-file': scalar, compress: scalar, tag: scalar }),
+  options: fields(Object.fromEntries(logOptions.map((name) => [name, scalar]))),
 });
 
 const containerName: Rule<string> = (value, scope) => {
@@ -259,6 +261,8 @@ export const service = fields({
   // Containers have neither swap nor a page cache to reclaim.
   mem_reservation: byteSize,
   mem_swappiness: number,
+  // They only describe.
+  annotations: labels,
   // Only `docker compose watch` reads it, which is refused.
   develop: asWritten,
 });

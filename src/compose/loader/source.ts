@@ -1,6 +1,6 @@
 // Parses the YAML of one Compose file, and finds the lines of its keys.
 
-import { type Document, LineCounter } from 'yaml';
+import { LineCounter } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { findPastedCharacter, findPastingError, type Hint } from './pasted-text.ts';
 import { errorIn, type Path, type Place, refusedByCompose } from './rules.ts';
@@ -32,15 +32,9 @@ function lineFinder(text: string): (offset: number) => number {
   return (offset) => lines.linePos(offset).line;
 }
 
-export const parseDocuments = (text: string): Document[] => parseAllDocuments(text, untypedScalars);
-
-/** Takes documents of `text`, and throws at their first syntax error. */
-export function sourcesOf(
-  file: string,
-  text: string,
-  documents: Document[],
-  warn: (message: string, at: Place) => void,
-): Source[] {
+/** Throws at the first syntax error. */
+export function sourcesOf(file: string, text: string, warn: (message: string, at: Place) => void): Source[] {
+  const documents = parseAllDocuments(text, untypedScalars);
   const lineAt = lineFinder(text);
   const placeAt = (offset: number) => ({ file, line: lineAt(offset) });
   const hintText = (hint?: Hint) => (hint ? ` (line ${lineAt(hint.offset)} has ${hint.problem})` : '');

@@ -23,7 +23,7 @@ const everyMapping = {
       deploy: { resources: { limits: {}, reservations: {} }, restart_policy: {} },
     },
   },
-  networks: { a: { external: {} } },
+  networks: { a: { external: {}, ipam: {} } },
   volumes: { a: {} },
   secrets: { a: { file: 'a' } },
   configs: { a: { file: 'a' } },

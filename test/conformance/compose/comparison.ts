@@ -84,14 +84,7 @@ function compareErrors({ slip }: GeneratedProject, { ours, real }: Results): str
   return /^\S+:\d+: |^invalid project name|^no such service/.test(error) ? [] : [`the error has no line: ${error}`];
 }
 
-/** Ignoring the later documents of a file counts as refusing them, so that it cannot hide a wrong error. */
-function withIgnoredDocumentsAsError(ours: Result): Result {
-  const warning = /^WARN\S* (.*)\. Only the first document of each file is used$/m.exec(ours.stderr);
-  return warning ? { code: 1, stdout: '', stderr: `${warning[1]}\n` } : ours;
-}
-
-export function judge(project: GeneratedProject, given: Results): Verdict {
-  const results = { ...given, ours: withIgnoredDocumentsAsError(given.ours) };
+export function judge(project: GeneratedProject, results: Results): Verdict {
   const { ours, real } = results;
   if (ours.code === 0 && real.code === 0) return compareOutput(project, results);
   if (ours.code !== 0 && real.code !== 0) {

@@ -97,7 +97,8 @@ services:
     cpu_shares: "2"
     cpu_quota: 5000
     cpuset: "0"
-    logging: {driver: json-file, options: {max-size: 10m, max-file: 3}}
+    logging: {driver: json-file, options: {max-size: 10m, max-file: 3, mode: non-blocking}}
+    annotations: [a=b]
     configs: [c, {source: c, target: t, mode: 0440, uid: "1"}]
     ports: [{target: 80, name: web, app_protocol: http}]
     volumes: [{type: tmpfs, target: /t, tmpfs: {size: 1m, mode: 01777}}, "./a:/a:cached"]
@@ -109,7 +110,7 @@ services:
       labels: [a=b]
   b: {image: x, scale: 0}
 configs: {c: {file: c}, unused: {file: d}}
-networks: {default: {attachable: true, internal: false, enable_ipv6: false}}
+networks: {default: {attachable: true, internal: false, enable_ipv6: false, ipam: {driver: default}}}
 `;
     expect((await expectSame({ 'compose.yaml': text })).code).toBe(0);
   });
@@ -123,6 +124,11 @@ networks: {default: {attachable: true, internal: false, enable_ipv6: false}}
     'a: {image: x, volumes: [":/data"]}',
     'a: {image: x, networks: [back]}',
     'a: {image: x, secrets: [token]}',
+    'a: {image: x, volumes: ["./a:/a:ro:z"]}',
+    'a: {image: x, network_mode: host, networks: [default]}',
+    'a: {image: x, scale: 2, deploy: {replicas: 3}}',
+    'a: {image: x, mem_limit: 1g, deploy: {resources: {limits: {memory: 2g}}}}',
+    'a: {image: x, depends_on: {b: {condition: service_started, required: false}}}',
     'a: {image: x, ports: [http]}',
     'a: {image: x, ports: ["99999:80"]}',
     'a: {image: x, depends_on: {b: {condition: ready}}}',

@@ -58,21 +58,18 @@ function mount(choose: Choices): Node {
   if (choose.chance(0.15)) return target;
 
   const source = choose.of(...hostPaths, 'data', 'data', 'data', 'db-files');
-  const options = choose.of(
-    '',
-    '',
-    '',
-    ':ro',
-    ':rw',
-    ':z',
-    ':ro,Z',
-    ':ro,rw',
-    ':nocopy',
-    ':cached',
-    ':rprivate',
-    ':RO',
-  );
-  const mistakes = ['missing:/a', ':/a', './a:', './a:/a:ro:z', './a:/a:ro z', 'C:\\app:/app', 'd:/d', '~you/a:/a'];
+  const options = choose.of('', '', '', ':ro', ':rw', ':z', ':ro,Z', ':ro,rw', ':nocopy', ':cached', ':rprivate');
+  const mistakes = [
+    'missing:/a',
+    ':/a',
+    './a:',
+    './a:/a:ro:z',
+    './a:/a:ro z',
+    './a:/a:RO',
+    'C:\\app:/app',
+    'd:/d',
+    '~you/a:/a',
+  ];
   return choose.orMistake(`${source}:${target}${options}`, ...mistakes);
 }
 
