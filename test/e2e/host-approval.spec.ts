@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { OciLayout, tarOf } from '../../src/image-store/testing/oci-layout.ts';
 import {
+  apply,
   choose,
   patiently as expect,
   ok,
@@ -66,4 +67,23 @@ test('a pull waits for the approval of its host, which can be withdrawn', async 
   await seeOnScreen(page, /is\s+blocked/);
   expect((await shell(`kubectl apply -f http://${host}/script`)).stderr).toContain('is blocked');
   expect(requests).toEqual([]);
+});
+
+test("the preview runs a shared pod's scripts only when the reader says so", async ({ page }) => {
+  await openPage(page);
+  const html = '<p id=a>static</p><script>a.textContent = "scripted"</script>';
+  const command = JSON.stringify(['sh', '-c', `echo '${html}' > /tmp/index.html; exec httpd -f -h /tmp`]);
+  const spec = `{containers: [{name: web, image: busybox, command: ${command}}]}`;
+  await apply(page, `{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: ${spec}}`);
+  await ok(page, 'expose pod web --port=80');
+  await page.goto(await shareLink(page));
+  await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Open cluster' }).click()]);
+  await waitFor(page, 'get pod web', (text) => text.includes('1/1'));
+  await page.getByRole('tab', { name: 'Preview' }).click();
+  await page.getByLabel('Reload every 2 s').check();
+  const shown = page.frameLocator('iframe[title="Preview of web"]').locator('p');
+  await expect(shown).toHaveText('static');
+  await page.getByLabel('Reload every 2 s').uncheck();
+  await page.getByRole('button', { name: 'Run scripts' }).click();
+  await expect(shown).toHaveText('scripted');
 });

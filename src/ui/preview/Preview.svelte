@@ -1,4 +1,12 @@
 <!-- A browser within the page, for what Services, Ingresses, Gateways and pods serve. -->
+<script module lang="ts">
+  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
+
+  /** No Content Security Policy covers WebRTC, with which a script could contact any host. */
+  let mayRunScripts = $state(!needsHostApproval(currentSandbox));
+</script>
+
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { Ingress } from '../../api/generated/types.ts';
@@ -330,7 +338,7 @@
       {@const { html, url, scripted } = body}
       {@const title = `Preview of ${site.target.name}`}
       {#key body}
-        {#if scripted && url && browser}
+        {#if scripted && mayRunScripts && url && browser}
           {#await import('./ScriptedFrame.svelte') then { default: ScriptedFrame }}
             <ScriptedFrame
               {title}
@@ -357,6 +365,12 @@
       <pre translate="no" class="mono scroll" class:bad={!ok}>{body.text}</pre>
     {/if}
   </div>
+  {#if body && 'html' in body && body.scripted && !mayRunScripts}
+    <p class="note" role="status">
+      This page's scripts are off: they may be someone else's, and could contact other hosts.
+      <button type="button" class="link-btn" onclick={() => (mayRunScripts = true)}>Run scripts</button>
+    </p>
+  {/if}
   {#if body && 'html' in body && errorMessage}<p class="note" role="status">{errorMessage}</p>{/if}
 {/if}
 
