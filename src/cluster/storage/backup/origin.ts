@@ -16,6 +16,7 @@ const personalKinds: string[] = [
   'review',
   'programs',
   'examResults',
+  'preferences',
   'shellProfile',
   'class',
 ] satisfies LearnerKind[];

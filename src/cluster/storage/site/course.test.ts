@@ -190,6 +190,7 @@ test("a classmate's backup is recognised by its name, and can be restored withou
   const theirs = await visit('/');
   await work(theirs, 'theirs');
   theirs.writeSetting('drydock/student-name', '"Zoë"');
+  theirs.writeSetting('drydock/exam-extra-time', '50');
   const backup = await theirs.openBackup((await theirs.createBackup()).file);
   stubBrowser();
   const site = await visit('/');
