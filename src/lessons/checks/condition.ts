@@ -122,6 +122,8 @@ const objectParts = [
   /(?:\s+(?<rest>.+))?$/,
 ];
 const objectSyntax = new RegExp(objectParts.map(({ source }) => source).join(''), 's');
+/** In "no Pod/Web", `objectSyntax` would read "no" as the short name of Node. */
+const capitalizedName = /^(?:(?:no|\d+)\+?\s+)?[\w.-]+\/(?<name>[A-Z][\w.:-]*)/;
 /** [no] NODE:/PATH [OPERATOR VALUE] */
 const fileSyntax = /^(?<no>no\s+)?(?<node>[a-z0-9.-]+):(?<rest>\/[^/].*)$/s;
 /** [no] ~/PATH [OPERATOR VALUE] */
@@ -167,6 +169,8 @@ function readStep(text: string): StepCondition {
 }
 
 function readObject(text: string): ObjectCondition {
+  const capitalized = capitalizedName.exec(text)?.groups?.['name'];
+  if (capitalized) throw new Error(`"${capitalized}" is not a valid name: names are in lowercase`);
   const match = objectSyntax.exec(text)?.groups;
   if (!match)
     throw new Error('a check begins with KIND/NAME, KIND[LABEL=VALUE], http://SERVICE/, $answer or "happened"');

@@ -49,6 +49,8 @@ test.for([
   ['no Queue metadata.lables', 'did you mean "labels"?'],
   ['no Pod status.phase = Runing', 'did you mean "Running"?'],
   ['Node/a spec.unschedulable != True', 'did you mean "true"?'],
+  ['no Pod status.conditions[type=Ready].status = true', 'did you mean "True"?'],
+  ['Queue/a status.conditions[0].status != false', 'did you mean "False"?'],
   ['Deployment/web spec.replicas != one', 'is a number, not "one"'],
   ['no Deployment spec.replicas > two', '> needs a number'],
   ['Deployment/web metadata.name !== web', '"!==" is not an operator'],
@@ -88,6 +90,10 @@ test.for<[string, Partial<Evidence>]>([
   expect(problemOf(check)).toBeUndefined();
   expect(problemOf(check, emptyCluster)).toContain('unknown');
   expect(problemOf(check, { ...emptyCluster, ...evidence })).toBeUndefined();
+});
+
+test.for(['Deployment/Web', 'no Deployment/Web', '1 Pod/Web status.phase'])('%s has an invalid name', (check) => {
+  expect(() => parseCondition(check)).toThrow('"Web" is not a valid name');
 });
 
 test('an undeclared field with != is judged only once there is an object', () => {

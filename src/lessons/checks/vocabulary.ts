@@ -60,6 +60,15 @@ function valueProblem({ type, enum: choices }: Schema, { path, is }: FieldTest):
   return `${path} is never "${is.value}"${suggestion(is.value, allowed) || `: it is one of ${allowed.join(', ')}`}`;
 }
 
+const conditionStatus: Schema = { type: 'string', enum: ['True', 'False', 'Unknown'] };
+
+/** Every kind's conditions have the same statuses, although the built-in schemas declare any string. */
+function conditionStatusProblem(field: FieldTest): string | undefined {
+  const [status, list, , last, ...rest] = field.steps;
+  const isStatus = status === 'status' && list === 'conditions' && last === 'status' && rest.length === 0;
+  return isStatus ? valueProblem(conditionStatus, field) : undefined;
+}
+
 export const isBuiltInKind = (kind: string): boolean => match(builtInKinds, kind) !== undefined;
 
 /** The names that one lesson's conditions may use. */
@@ -92,7 +101,8 @@ export class Vocabulary {
     if (condition.type === 'step' && condition.kind) return this.#eventKindProblem(condition.kind, evidence);
     if (condition.type !== 'object') return undefined;
     const labelProblems = Object.entries(condition.labels).map(labelProblem);
-    return labelProblems.find(Boolean) ?? this.#objectProblem(condition, evidence);
+    const statusProblem = condition.field && conditionStatusProblem(condition.field);
+    return labelProblems.find(Boolean) ?? statusProblem ?? this.#objectProblem(condition, evidence);
   }
 
   /** A learner can only be asked to define a kind or a field that the lesson names somewhere. */
