@@ -3,12 +3,7 @@
 import { dockerNodes } from '../../../api/docker-nodes.ts';
 import type { Node, Service } from '../../../api/generated/types.ts';
 import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
-import {
-  exceedsSizeLimit,
-  lacksEgress,
-  notJson,
-  parseImageAdvice,
-} from '../../../api/node-messages.ts';
+import { exceedsSizeLimit, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
 import { dockerHubPrefix } from '../../../cri/image-reference.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { editDistance } from '../../../lib/edit-distance.ts';
