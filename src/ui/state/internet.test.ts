@@ -87,6 +87,13 @@ test.each([
   expect([(await page.web(url)).ok, (await page.fetchRegistry(url)).ok]).toEqual([true, true]);
 });
 
+test('a denied host stays blocked when its URL is typed', async () => {
+  const page = await openPage(foreign, { typedHosts: ['author.test'] });
+  page.hostApprovals.set('author.test', false);
+  await expect(page.web('https://author.test/a')).rejects.toThrow('author.test is blocked');
+  expect(page.fetch).not.toHaveBeenCalled();
+});
+
 test("a scenario in someone else's backup gets only the usual registries without a question", async () => {
   localStorage.setItem('drydock/foreign', 'true');
   const { hostApprovals } = await openPage({ ...scenario, ...foreign });

@@ -15,7 +15,9 @@ export interface Requester {
 }
 
 export function openInternet({ typedHosts = [], onWait }: Requester) {
-  const isOwn = (url: string) => !needsHostApproval(currentSandbox) || typedHosts.includes(new URL(url).host);
+  // A line from the history counts as typed, although a lesson may have supplied it. So a denial still holds.
+  const isTyped = ({ host }: URL) => typedHosts.includes(host) && hostApprovals.decisions.get(host) !== false;
+  const isOwn = (url: string) => !needsHostApproval(currentSandbox) || isTyped(new URL(url));
   const web = (url: string, init?: RequestInit) =>
     isOwn(url) ? fetchExternal(url, init) : fetchAdmitted(hostApprovals, url, init, onWait);
 
