@@ -150,3 +150,13 @@ test('a truncated link is rejected with a message', async ({ page }) => {
   await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
   await expect(page.getByRole('dialog')).toHaveCount(0);
 });
+
+test('an item stays unticked when the dialog is opened again', async ({ page }) => {
+  await openHolding(page, 'letter');
+  const item = page.getByRole('checkbox', { name: /ConfigMap .*letter/ });
+  await choose(page, 'Menu', 'Share this cluster');
+  await item.uncheck();
+  await page.keyboard.press('Escape');
+  await choose(page, 'Menu', 'Share this cluster');
+  await expect(item).not.toBeChecked();
+});

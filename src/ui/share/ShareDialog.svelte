@@ -1,6 +1,11 @@
 <!-- Shares the cluster's present state as a link, or as a file with its volumes and images. -->
+<script module lang="ts">
+  /** The items that the user has unticked. They stay so until the page is reloaded. */
+  let unticked: [id: string, isIncluded: boolean][] = [];
+</script>
+
 <script lang="ts">
-  import { untrack } from 'svelte';
+  import { onDestroy, untrack } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
   import { packSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
   import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
@@ -29,7 +34,8 @@
   let note = $state('');
   let withFaults = $state(true);
   let withReplay = $state(false);
-  const choices = new SvelteMap<string, boolean>();
+  const choices = new SvelteMap(unticked);
+  onDestroy(() => (unticked = [...choices].filter(([, isIncluded]) => !isIncluded)));
   let material = $state.raw<Material>();
   let errorMessage = $state('');
   let packed = $state.raw<{ recipe: SandboxRecipe; link: string }>();

@@ -18,6 +18,8 @@ function plantedTree(): FileTree {
   for (const name of ['dotfiles/kube/config', 'tokens']) write(name);
   write('tls.key', '-----BEGIN EC PRIVATE KEY-----');
   write('ci/config.json', '{"auths": {"localhost:5000": {"auth": "PRIVATE"}}}');
+  write('db.yaml', 'data:\n  password: PRIVATE\nkind: Secret');
+  write('db.json', '{"kind": "Secret", "stringData": {"a": "PRIVATE"}}');
   write('app/web.yaml', 'kind: Pod');
   tree.mkdir(pathOf('empty'));
   tree.link(pathOf('.env'), pathOf('hard'));

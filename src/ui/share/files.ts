@@ -18,6 +18,9 @@ export interface OfferedFile {
 const dotPath = /^.*?\/\.[^/]*/;
 /** A PEM key, a kubeconfig's key or token, or the password that `docker login` stores. */
 const credential = /PRIVATE KEY-----|^\s*(client-key-data|token): \S|"(auth|password)":\s*"/m;
+/** In YAML or JSON. Such a file outlives its Secret, and is not covered by that Secret's checkbox. */
+const secretKind = /\bkind"?:\s*["']?Secret\b/;
+const secretData = /\b(data|stringData)"?:/;
 
 const isWithinAny = (path: string, folders: readonly string[]) => folders.some((folder) => isWithin(path, folder));
 
@@ -47,7 +50,9 @@ export function offeredFiles(tree: FileTree): OfferedFile[] {
     if (dotPath.test(entry.path)) return 'dotfile';
     if (isLinked(entry)) return 'linked with a dotfile';
     if (!isWithin(entry.path, home)) return 'outside your home directory';
-    return entry.content && credential.test(new TextDecoder().decode(entry.content)) ? 'has credentials' : undefined;
+    const text = new TextDecoder().decode(entry.content);
+    if (secretKind.test(text) && secretData.test(text)) return 'has a Secret';
+    return credential.test(text) ? 'has credentials' : undefined;
   }
 
   const folders = new Map(all.filter(({ type }) => type === 'directory').map((entry) => [entry.path, entry]));
