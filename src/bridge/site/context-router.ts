@@ -78,6 +78,6 @@ export class ContextRouter {
     const bound = this.#keys.sandbox;
     const action = 'choose "Use my kubectl here"';
     if (!bound) return `this context has no sandbox yet. Open one at ${this.#site} and ${action}`;
-    return `the sandbox "${bound.title}", which this context uses, is not open. Open ${this.#site}?cluster=${bound.id} or, in another sandbox, ${action}`;
+    return `the sandbox "${bound.title}", which this context uses, is not open. Open ${this.#site}?cluster=${bound.id} or, in another sandbox, ${action}. If you chose "Disconnect", first open the new URL that drydock printed`;
   }
 }

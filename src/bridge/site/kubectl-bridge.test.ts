@@ -127,7 +127,7 @@ it("forwards kubectl's requests to the page with their identity", async () => {
   socket.close();
   await expect.poll(async () => (await send('/version')).status).toBe(503);
   expect((await send('/version')).body['message']).toBe(
-    `the sandbox "Home", which this context uses, is not open. Open ${site.url}?cluster=home or, in another sandbox, choose "Use my kubectl here"`,
+    `the sandbox "Home", which this context uses, is not open. Open ${site.url}?cluster=home or, in another sandbox, choose "Use my kubectl here". If you chose "Disconnect", first open the new URL that drydock printed`,
   );
 });
 

@@ -11,16 +11,19 @@
     isSilent?: boolean;
     /** Names a banner that is not a warning, as a landmark. */
     label?: string;
+    /** On a phone, the actions go below the message. */
+    wraps?: boolean;
     children: Snippet;
     actions: Snippet;
   }
-  let { icon, warns = false, isSilent = false, label, children, actions }: Props = $props();
+  let { icon, warns = false, isSilent = false, wraps = false, label, children, actions }: Props = $props();
 </script>
 
 <section
   class="banner line sized"
   aria-label={label}
   class:warns
+  class:wraps
   role={warns ? 'status' : undefined}
   aria-live={isSilent ? 'off' : undefined}
 >
@@ -44,5 +47,16 @@
 
   p {
     font-variant-numeric: tabular-nums;
+  }
+
+  @media (max-width: 520px) {
+    .wraps {
+      flex-wrap: wrap;
+      justify-content: flex-end;
+    }
+
+    .wraps > p {
+      flex-basis: 80%;
+    }
   }
 </style>

@@ -22,7 +22,7 @@
 </script>
 
 {#if host}
-  <Banner icon="warning" warns isSilent label="Internet access">
+  <Banner icon="warning" warns isSilent wraps label="Internet access">
     <strong>Allow this sandbox to contact <span translate="no">{host}</span>?</strong>
     Its content came from someone else. That host would see your IP address and whatever the sandbox sends.
     {#if waiting.length > 1}{counted(waiting.length - 1, 'more host')} to decide.{/if}

@@ -22,10 +22,10 @@
 </script>
 
 {#if isElsewhere && !isDismissed}
-  <Banner icon="terminal" label="Your own kubectl">
+  <Banner icon="terminal" wraps label="Your own kubectl">
     Your own <span translate="no">kubectl</span>
     {#if title === undefined}does not use{:else}uses “<bdi translate="no">{title}</bdi>”, and not{/if}
-    this sandbox{isForeign(currentSandbox) ? ' from someone else' : ''}.
+    this sandbox{isForeign(currentSandbox) ? ' from someone else, whose pods could read what you create' : ''}.
     {#snippet actions()}
       <div class="actions hstack">
         <button type="button" class="btn" onclick={() => bridge.takeContext()}>Use my kubectl here</button>

@@ -32,6 +32,11 @@
 </div>
 
 <style>
+  /* Clears a dialog's sticky footer. */
+  div {
+    scroll-margin-bottom: 80px;
+  }
+
   p {
     margin-top: 10px;
     overflow-wrap: anywhere;

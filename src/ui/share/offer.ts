@@ -48,7 +48,9 @@ function titleOf(content: SandboxContent | SandboxRecipe, file: Blob, origin: Or
 export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
   const content = await unpackSandbox(file).catch((error) => {
     if (origin !== 'link' || !(error instanceof DamagedSandboxError)) throw error;
-    throw new Error('The link is truncated or corrupted. Ask the sender for a new link or a sandbox file.');
+    throw new Error(
+      'The link is truncated or corrupted. Ask the sender for a new link, or for a file from “Share this cluster”.',
+    );
   });
   // Web Crypto is missing over plain HTTP.
   const digest = origin === 'link' && (await crypto.subtle?.digest('SHA-256', await file.arrayBuffer()));
