@@ -27,6 +27,9 @@ export interface ProgramRecord {
   copies: Record<string, string>;
 }
 
+/** The `lesson` of an edit in someone else's sandbox, which is therefore listed but never becomes current unasked. */
+export const noLesson = '';
+
 export const copyKey = (sandbox: string, lesson: string, file: string): string => `${sandbox}/${lesson}/${file}`;
 
 export const digestOf = (source: string): string => `${source.length}:${checksum(toBytes(source))}`;
@@ -73,6 +76,13 @@ export function recordEdit(record: ProgramRecord, key: string, copy: Version): v
   const continuesEdit = current?.current === 'edited' && lastDigest === digestOf(current.source);
   if (isNew && continuesEdit) record.versions = record.versions.filter((each) => each !== current);
   makeCurrent(record, copy, isNew ? 'edited' : 'chosen');
+}
+
+/** Records a live edit in place of that working copy's previous one, without making it current. */
+export function replaceVersion(record: ProgramRecord, key: string, copy: Version): void {
+  const isPrevious = ({ lesson, source }: Version) => lesson === copy.lesson && digestOf(source) === record.copies[key];
+  record.versions = record.versions.filter((each) => !isPrevious(each));
+  record.copies[key] = digestOf(addVersion(record, copy).source);
 }
 
 const isVersion = (value: unknown) =>

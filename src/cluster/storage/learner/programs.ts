@@ -14,9 +14,11 @@ import {
   digestOf,
   findVersion,
   makeCurrent,
+  noLesson,
   type ProgramRecord,
   readRecords,
   recordCopy,
+  replaceVersion,
 } from './program-record.ts';
 
 interface Schema extends DBSchema {
@@ -58,12 +60,24 @@ async function update<T>(change: (records: ProgramRecord[]) => T | Promise<T>): 
 /** The records of a tab that shows someone else's work, whose programs stay in that sandbox's files. */
 const othersRecords: ProgramRecord[] = [];
 
+/** The learner's edits there are also stored, as a version of no lesson, so that they outlast the sandbox. */
+async function updateOthers<T>(assignment: string, change: (record: ProgramRecord) => T | Promise<T>): Promise<T> {
+  const record = recordOf(othersRecords, assignment);
+  const before = [...record.versions];
+  const result = await change(record);
+  const edit = record.versions.find((each) => each.current === 'edited' && !before.includes(each));
+  const key = copyKey(currentSandbox.id, noLesson, `${assignment}.ts`);
+  if (edit)
+    await update((records) => replaceVersion(recordOf(records, assignment), key, { ...edit, lesson: noLesson }));
+  return result;
+}
+
 /** Runs `change` under a lock that all tabs share. Rejects if the modified record cannot be stored. */
 export async function updateProgram<T>(
   assignment: string,
   change: (record: ProgramRecord) => T | Promise<T>,
 ): Promise<T> {
-  if (!sharesPrograms(currentSandbox, readSetting)) return change(recordOf(othersRecords, assignment));
+  if (!sharesPrograms(currentSandbox, readSetting)) return updateOthers(assignment, change);
   return update((records) => change(recordOf(records, assignment)));
 }
 

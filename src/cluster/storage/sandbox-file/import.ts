@@ -17,7 +17,7 @@ import { asOthersWork, sittingIn } from '../learner/sitting.ts';
 import { diskOf } from '../names.ts';
 import { writeCommitRecord } from '../sandboxes/commit-record.ts';
 import { erase } from '../sandboxes/delete.ts';
-import { isLessonSandbox, lessonSlot } from '../sandboxes/kinds.ts';
+import { isLessonSandbox, lessonSlot, othersWorkKey } from '../sandboxes/kinds.ts';
 import {
   currentSandbox,
   keepSandbox,
@@ -192,6 +192,8 @@ export async function importSandbox(
     details,
     async (sandbox) => {
       await writeContent(sandbox, isOthersWork ? asOthersWork(content) : content);
+      // A link has no settings to mark, but its files can hold an assignment program.
+      if (isOthersWork) await storeSettings(sandbox.id, asSettings({ [othersWorkKey]: true }));
       if (data) await importData(file, data, sandbox.id, options);
       if (forkOf) await inherit(forkOf.id, sandbox.id);
     },

@@ -2,9 +2,11 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
 import { readRecords } from '../../../cluster/storage/learner/program-record.ts';
 import { programsData } from '../../../cluster/storage/learner/programs.ts';
+import { importSandbox } from '../../../cluster/storage/sandbox-file/import.ts';
 import { deleteSandbox } from '../../../cluster/storage/sandboxes/delete.ts';
 import { currentSandbox, findSandbox, scopedKey, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { linkWith } from '../../../cluster/storage/testing/profile.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../../files/path.ts';
 import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
@@ -97,10 +99,19 @@ test("someone else's sandbox neither gives its program to the learner nor gets t
   currentSandbox.foreign = true;
   const received = await open('received');
   expect(await received.texts()).toEqual(['starter']);
+  await received.type('edited');
   await received.type('edited there');
   expect(await received.texts()).toEqual(['edited there']);
-  const versions = readRecords(await programsData.export()).flatMap((record) => record.versions);
-  expect(versions.map(({ source }) => source)).toEqual(['mine']);
+  await closeTabs();
+
+  Object.assign(currentSandbox, { id: 'a', foreign: false });
+  await deleteSandbox('received');
+  expect(await (await open('a')).texts()).toEqual(['mine', 'edited there']);
+});
+
+test("a link's program does not become the learner's", async () => {
+  await importSandbox(await linkWith('', { [stashed]: 'theirs' }), { title: 'Link', isOthersWork: true });
+  expect(await (await open('a')).texts()).toEqual(['starter']);
 });
 
 test('the program of every bundled assignment is collected', async () => {
