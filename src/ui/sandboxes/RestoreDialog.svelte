@@ -183,7 +183,7 @@
       <legend>Whose backup is this?</legend>
       <label class="hstack option">
         <input type="radio" name="owner" value={true} bind:group={isOwn} />This is my own work. Add its progress, exam
-        results, programs, dotfiles and class details to mine.
+        results, programs, dotfiles, preferences and class details to mine.
       </label>
       <label class="hstack option">
         <input type="radio" name="owner" value={false} bind:group={isOwn} />It is someone else's. Leave those out, and
