@@ -43,7 +43,9 @@ test('a briefly disabled button regains focus', async () => {
 test('after a button is removed, the next key goes to the page and types nothing', async () => {
   const { screen } = await openReady();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
-  await enter(screen.getByRole('button', { name: 'Run to next step' }));
+  const run = screen.getByRole('button', { name: 'Run to next step' });
+  await expect.element(run).toBeEnabled();
+  await enter(run);
   await expect.element(screen.getByRole('button', { name: 'Stop here' })).toHaveFocus();
   await userEvent.keyboard('p');
   await expect.element(screen.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
