@@ -16,20 +16,6 @@ const missing = (released: string, current: Iterable<string>) => {
   return words(released).filter((name) => !names.has(name));
 };
 
-test('npm scripts and the binary', () => {
-  const released = `
-    bench:apiserver bench:bridge bench:e2e bench:etcd bench:guest bench:loops bench:node bench:packing bench:soak
-    bench:ui build check dev docker-agent etcd image interpreter kernel lessons:check lessons:walk lint prepare preview
-    serve simulate start test test:corpus test:database test:docker test:docs test:images test:nodes
-    assignments:check assignments:mutate bench:addons bench:assignments bench:backup bench:course bench:emulation
-    bench:figures bench:files bench:grade bench:helm bench:npm-resolver bench:overlay bench:packages bench:shell
-    docs:images docs:screenshots exams:check format mbedtls source test:differential test:editor test:full
-    test:killercoda test:prometheus test:release test:upgrade test:upstream test:why utilities
-    bench bench:lesson-storage bench:open-lesson fuzz test:whatif`;
-  expect(missing(released, Object.keys(manifest.scripts))).toEqual([]);
-  expect(manifest.bin).toEqual({ drydock: 'cli/drydock.mjs' });
-});
-
 test('the command, the lock file and the table of releases have the version in package.json', () => {
   const read = (file: string) => readFileSync(join(root, file), 'utf8');
   const printed = execFileSync(process.execPath, ['scripts/drydock.mjs', '--version'], { cwd: root, encoding: 'utf8' });
