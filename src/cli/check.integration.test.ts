@@ -79,32 +79,14 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     expectReport(check('a', broken), 2, "the course's campus.yaml:1 cannot be applied");
   });
 
-  skipIf(fullOnly).test('--strict fails on newer warnings only if the teacher opts in', () => {
-    const files = (setting = '') => ({
-      'course.yaml': course('./a', setting),
-      'a/lesson.md': lesson('Pod/a', 'gaols: [Learn]'),
-      'a/start/reset.txt': 'kubectl delete pod a',
-      'a/start/leave.txt': 'kubectl delete pod a',
+  skipIf(fullOnly).test('--strict fails on every warning, and a stored strictAsOf is ignored', () => {
+    const files = (frontMatter = '') => ({
+      'course.yaml': course('./a', 'strictAsOf: 0.5'),
+      'a/lesson.md': lesson('Pod/a', frontMatter),
     });
-    expectReport(
-      check('. --static --strict', files()),
-      0,
-      /a\/lesson.md:5: warning: "gaols" is ignored.* \(new in 0.6\)/,
-      /a\/start\/reset.txt:1: warning: this file is no longer run.*you can delete it \(new in 0.7\)/,
-      'a/start/leave.txt:1: warning: this file is no longer run',
-      '--strict ignores 3 warnings newer than 0.5',
-    );
-    expectReport(check('a --static --strict', files('strictAsOf: 0.6')), 3, 'ignores 2 warnings newer than 0.6');
-    expectReport(check('. --static', files('strictAsOf: latest')), 0, /delete it\nOnly the files/);
-    expectReport(check('. --static --strict-as-of=0.5', files('strictAsOf: latest')), 0, 'ignores 3 warnings');
-    expectReport(check('. --static --strict-as-of=latest', files()), 3, /delete it\nOnly the files/);
-    expectReport(check('. --static --strict', { ...files(), 'a/checks.ts': '' }), 3, '0 errors, 4 warnings');
-    expectReport(
-      check('. --static', files('strictAsOf: new')),
-      2,
-      'course.yaml:5: error: strictAsOf must be a release',
-    );
-    expectReport(check('. --strict-as-of=', files()), 1, '--strict-as-of must be a release');
+    expectReport(check('. --static --strict', files()), 0, '0 errors, 0 warnings');
+    expectReport(check('. --static', files('gaols: [Learn]')), 0, 'a/lesson.md:5: warning: "gaols" is ignored');
+    expectReport(check('. --static --strict', files('gaols: [Learn]')), 3, '0 errors, 1 warning');
   });
 
   skipIf(fullOnly).test('warns about a tell that only the whole course shows, without failing --strict', () => {

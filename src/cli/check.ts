@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { firstRelease, parseRelease, releaseProblem } from '../lessons/format/lesson-warning.ts';
 import { messageOf } from '../lib/errors.ts';
 import { builtSite } from './built-site.ts';
 import type { Job, Nodes } from './check/job.ts';
@@ -15,7 +14,6 @@ import { findTells } from './check/tells.ts';
 import { runInThread } from './check/thread.ts';
 import { courseCharts } from './course/charts.ts';
 import { readImageSources } from './course/images/sources.ts';
-import type { Warning } from './course/problems.ts';
 import { courseSite } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
@@ -31,7 +29,6 @@ function readFlags(args: string[]) {
       timeout: { type: 'string', default: '600' },
       static: { type: 'boolean', default: false },
       strict: { type: 'boolean', default: false },
-      'strict-as-of': { type: 'string' },
       ...outboundFlags,
     },
   });
@@ -43,10 +40,7 @@ function readFlags(args: string[]) {
   const timeout = Number(values.timeout);
   if (!/^[1-9]\d*$/.test(values.timeout) || timeout > maxTimeoutSeconds)
     throw new Error(`--timeout must be a whole number from 1 to 86400, not ${JSON.stringify(values.timeout)}`);
-  const release = values['strict-as-of'];
-  const strictAsOf = release && parseRelease(release);
-  if (release !== undefined && !strictAsOf) throw new Error(releaseProblem('--strict-as-of', release));
-  return { ...values, directory, timeout, strictAsOf, outside: readOutboundFlags(values) };
+  return { ...values, directory, timeout, outside: readOutboundFlags(values) };
 }
 
 type Flags = ReturnType<typeof readFlags>;
@@ -56,7 +50,7 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   let building: Promise<SiteFiles | undefined> | undefined;
   const buildSite = async () => {
     if (!source) return charts;
-    const warn = (warning: Warning) => report.warn(warning);
+    const warn = (warning: string) => report.warn(warning);
     const options = { ...flags, site, print: (line: string) => report.print(line) };
     building ??= courseSite(source, options, warn).catch((error) => {
       report.error(messageOf(error));
@@ -123,8 +117,7 @@ export async function checkCourse(args: string[], workerEntry: URL): Promise<voi
     problems.errors.push(messageOf(error));
     return undefined;
   });
-  const courseRelease = source?.course.strictAsOf ?? firstRelease;
-  const report = new Report(flags.strictAsOf ?? (flags.strict ? courseRelease : undefined));
+  const report = new Report(flags.strict);
   const print = (line: string) => report.print(line);
   if (source) await readImageSources({ ...source.course, site, folder: source.folder, problems, print });
   for (const message of problems.errors) report.error(message);

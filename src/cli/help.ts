@@ -154,10 +154,7 @@ const checkHelp = `usage: drydock check [flags] DIR      DIR is a course, a less
 
   --nodes=KIND       auto (default), hollow (a fast simulation that runs no containers) or linux
   --static           check only the files, and run nothing
-  --strict           also fail on unverified lessons, and on warnings other than guessable quizzes.
-                     Warnings newer than strictAsOf in course.yaml (default 0.5) are only printed
-  --strict-as-of=RELEASE
-                     --strict with the warnings of this release, such as 0.6, or latest
+  --strict           also fail on unverified lessons, and on warnings other than guessable quizzes
   --timeout=SECONDS  fail a lesson if one action takes this long (default 600)
   --offline          build the course's images without the internet
   --registry-mirror=URL, --allow=HOST

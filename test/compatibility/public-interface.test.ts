@@ -43,7 +43,7 @@ test.each([
     --shutdown --startup --zones`,
   ],
   ['class --help', `${pageFlags} --erase --new`],
-  ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --strict-as-of --timeout'],
+  ['check --help', '--allow --nodes --offline --registry-mirror --static --strict --timeout'],
   ['grade --help', '--assignment --first-seed --jobs --output --points --stage --timeout --visibility'],
   ['agent --help', '--allow-host-access --docker --docker-log --dry-run --host --port'],
   ['etcd --help', '--client-port --data-dir --members --recover --restore'],

@@ -37,7 +37,7 @@ export async function checkObjects(source: ValidCourse, directory: string, repor
   for (const { file, line, object, isCreated, output } of outcomes) {
     const message = `${join(directory, file)}:${line}: ${objectName(object)}: ${output.replaceAll('\n', '\n    ')}`;
     if (!isCreated) report.error(message);
-    else if (output) report.warn({ rule: 'course-manifest', message });
+    else if (output) report.warn(message);
   }
   const passed = outcomes.every(({ isCreated }) => isCreated);
   report.verdict('manifests', passed ? 'passed' : 'failed', `${pluralize(objects.length, 'object')}, hollow nodes`);

@@ -1,9 +1,8 @@
 // Prints the findings and verdicts of `drydock check` as they come, and counts them.
 
 import { join } from 'node:path';
-import { isRuleOf, newestRelease, releaseOf } from '../../lessons/format/lesson-warning.ts';
 import { pluralize } from '../../lib/pluralize.ts';
-import { printable, type Warning } from '../course/problems.ts';
+import { printable } from '../course/problems.ts';
 import { type Finding, type Nodes, type Own, type Result, solutionFile } from './job.ts';
 
 const maxOutput = 2000;
@@ -24,13 +23,13 @@ function formatFinding({ file, line, problem, isAboutScript, notes }: Finding, {
 }
 
 export class Report {
-  readonly #counts = { passed: 0, failed: 0, unverified: 0, error: 0, warning: 0, newerWarning: 0, advisory: 0 };
+  readonly #counts = { passed: 0, failed: 0, unverified: 0, error: 0, warning: 0, advisory: 0 };
   readonly #printed = new Set<string>();
-  readonly #strictAsOf: string | undefined;
+  readonly #isStrict: boolean;
 
-  /** With `strictAsOf`, unverified lessons and the warnings of that release fail the check. */
-  constructor(strictAsOf: string | undefined) {
-    this.#strictAsOf = strictAsOf;
+  /** If `isStrict`, unverified lessons and warnings fail the check. */
+  constructor(isStrict: boolean) {
+    this.#isStrict = isStrict;
   }
 
   /** On a terminal, shows a line that the next one replaces. */
@@ -47,7 +46,7 @@ export class Report {
   }
 
   /** `message` is "file:line: problem". A repeated one is ignored. */
-  #add(kind: 'error' | 'warning' | 'newerWarning' | 'advisory', message: string, label: string = kind): void {
+  #add(kind: 'error' | 'warning' | 'advisory', message: string, label: string = kind): void {
     const text = message.replace(optionalLocation, `$<location>${label}: `);
     if (this.#printed.has(text)) return;
     this.#printed.add(text);
@@ -59,9 +58,8 @@ export class Report {
     this.#add('error', message);
   }
 
-  warn({ rule, message }: Warning): void {
-    if (this.#strictAsOf === undefined || isRuleOf(this.#strictAsOf, rule)) this.#add('warning', message);
-    else this.#add('newerWarning', `${message} (new in ${releaseOf(rule)})`, 'warning');
+  warn(message: string): void {
+    this.#add('warning', message);
   }
 
   /** A warning about the teaching, which `--strict` ignores because the lesson works. */
@@ -82,7 +80,7 @@ export class Report {
       seen.add(place + finding.severity);
       const message = `${place}: ${formatFinding(finding, own)}`;
       if (finding.severity === 'error') this.error(message);
-      else this.warn({ rule: 'optional-trial-failed', message });
+      else this.warn(message);
     }
     const used = nodes === 'linux' ? 'Linux nodes' : 'hollow nodes';
     const detail = linuxNeed ? `${used}, but it needs Linux nodes because ${linuxNeed}` : used;
@@ -95,17 +93,12 @@ export class Report {
 
   /** Prints the summary, and returns the exit code. */
   finish(): number {
-    const { passed, failed, unverified, error, warning, newerWarning, advisory } = this.#counts;
+    const { passed, failed, unverified, error, warning, advisory } = this.#counts;
     const ran =
       passed + failed + unverified > 0 ? `${passed} passed, ${failed} failed, ${unverified} unverified; ` : '';
-    if (newerWarning > 0)
-      this.print(
-        `--strict ignores ${pluralize(newerWarning, 'warning')} newer than ${this.#strictAsOf}. To opt in, write "strictAsOf: ${newestRelease}" in course.yaml, or add --strict-as-of=${newestRelease}.`,
-      );
-    this.print(`${ran}${pluralize(error, 'error')}, ${pluralize(warning + newerWarning + advisory, 'warning')}`);
+    this.print(`${ran}${pluralize(error, 'error')}, ${pluralize(warning + advisory, 'warning')}`);
     if (error > 0) return exitCodes.errors;
-    const isStrict = this.#strictAsOf !== undefined;
-    const failsStrictCheck = isStrict && warning + unverified > 0;
+    const failsStrictCheck = this.#isStrict && warning + unverified > 0;
     return failsStrictCheck ? exitCodes.strictFailure : exitCodes.passed;
   }
 }

@@ -11,14 +11,14 @@ function warnings(files: Record<string, string>): string[] {
   const read = readCourse(course, site);
   const originOf = (image: string) => (image.startsWith('nginx') ? 'bundled' : undefined);
   const found = starterFileWarnings({ ...read, course: read.course! }, originOf);
-  return found.map(({ rule, file, line }) => `${rule} ${file}:${line}`);
+  return found.map(({ file, line }) => `${file}:${line}`);
 }
 
 test('reports links and pictures that lead to no file', () => {
   const valid = '[a](../README.md#top) [b](/lab%201/) [c](#top) [d](http://localhost:8080) `[e](code.md)`';
   expect(warnings({ 'README.md': '', 'lab 1/a.md': `${valid}\n\n[f](nope.md)\n![g](nope.png)` })).toEqual([
-    'broken-handout-link lab 1/a.md:3',
-    'broken-handout-link lab 1/a.md:4',
+    'lab 1/a.md:3',
+    'lab 1/a.md:4',
   ]);
 });
 
@@ -40,8 +40,5 @@ test('reports the images that are neither available nor built by students', () =
     Dockerfile: 'FROM nginx AS base\nFROM base\nFROM golang:1.22',
     'invalid.yaml': 'services: [',
   };
-  expect(warnings(files).sort()).toEqual([
-    'unknown-starter-image Dockerfile:3',
-    'unknown-starter-image compose.yaml:3',
-  ]);
+  expect(warnings(files).sort()).toEqual(['Dockerfile:3', 'compose.yaml:3']);
 });

@@ -27,7 +27,7 @@ function* brokenLinks(texts: Texts, names: readonly string[]): Generator<LessonW
     if (!markdownName.test(file)) continue;
     for (const { href, line } of referencesOf(text)) {
       if (uncheckedLink.test(href) || linkedFile(href, file, names)) continue;
-      yield new LessonWarning('broken-handout-link', file, line, `the course's files have no ${href}`);
+      yield new LessonWarning(file, line, `the course's files have no ${href}`);
     }
   }
 }
@@ -53,7 +53,7 @@ function* unknownImages(texts: Texts, source: ValidCourse, originOf: ImageOrigin
   const built = [...imagesBuiltByCompose(texts), ...[...texts.values(), ...lessonTexts].flatMap(builtImages)];
   const checked = new Map([...texts].filter(([name]) => yamlName.test(name) || dockerfileName.test(name)));
   for (const { file, line, image } of missingImages(checked, imageMapOf(source.course.imageMap), originOf, built))
-    yield new LessonWarning('unknown-starter-image', file, line, missingImageProblem(image));
+    yield new LessonWarning(file, line, missingImageProblem(image));
 }
 
 /** The warnings' file names are relative to the course's `files`. */

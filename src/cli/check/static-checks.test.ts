@@ -25,7 +25,7 @@ renamed: {config-lab: ./settings}`,
   const target = readTarget(join(root, folder), site);
   await checkFiles(target);
   expect(target.problems.errors).toEqual([]);
-  return target.problems.warnings.map(({ message }) => message.slice(root.length + 1).replaceAll('\\', '/'));
+  return target.problems.warnings.map((message) => message.slice(root.length + 1).replaceAll('\\', '/'));
 }
 
 test.each(['ops', 'ops/task'])('check %s warns about an unknown lesson to revisit', async (folder) => {

@@ -42,7 +42,7 @@ async function checkManifests({ files }: Contents, problems: Problems): Promise<
     for (const { line, severity, message } of await manifestDiagnostics(file, project)) {
       const isFatal = severity === 'error' && name.startsWith('start/');
       if (isFatal) problems.addErrors(new LessonError(name, line, message));
-      else problems.addWarnings(new LessonWarning('invalid-manifest', name, line, message));
+      else problems.addWarnings(new LessonWarning(name, line, message));
     }
   }
 }
@@ -71,18 +71,7 @@ function* starterFilesInSolution(contents: Contents, { source }: Target): Genera
     if (file !== solutionFile) continue;
     const path = pathsReadBy(action).find(isStarter);
     const problem = `Show me cannot read the starter file ${path}: copy it to solution/`;
-    if (path) yield new LessonWarning('starter-file-in-solution', file, line, problem);
-  }
-}
-
-function* unusedCleanupScripts({ files }: Contents): Generator<LessonWarning> {
-  const reasons = {
-    'start/reset.txt': 'Reset starts a new sandbox',
-    'start/leave.txt': 'every lesson has a sandbox of its own',
-  };
-  for (const [file, reason] of Object.entries(reasons)) {
-    const problem = `this file is no longer run, because ${reason}: you can delete it`;
-    if (files.has(file)) yield new LessonWarning('unused-cleanup-script', file, 1, problem);
+    if (path) yield new LessonWarning(file, line, problem);
   }
 }
 
@@ -112,7 +101,7 @@ function* unknownLessons(own: Own, { source, isWholeCourse }: Target, find: Find
   for (const name of names) {
     if (!name) continue;
     const { unknown } = find(name, own.id);
-    if (unknown) yield textWarning('unknown-lesson-in-front-matter', line, `"${key}" names an ${unknown}`);
+    if (unknown) yield textWarning(line, `"${key}" names an ${unknown}`);
   }
 }
 
@@ -158,7 +147,7 @@ export async function checkFiles(target: Target): Promise<void> {
     if ('lesson' in own) {
       const isBundled = false;
       problems.addErrors(...planScenarios(own.lesson, checksOf(own.lesson), isBundled).errors);
-      problems.addWarnings(...starterFilesInSolution(own, target), ...unusedCleanupScripts(own));
+      problems.addWarnings(...starterFilesInSolution(own, target));
     }
     for (const contents of contentsOf(own)) {
       checkScripts(contents, problems);
@@ -166,11 +155,11 @@ export async function checkFiles(target: Target): Promise<void> {
       await checkManifests(contents, problems);
       const imageMap = { ...imageMapOf(target.source?.course.imageMap), ...contents.lesson.cluster?.imageMap };
       for (const { file, line, image } of missingImages(contents.files, imageMap, originOf))
-        problems.addWarnings(new LessonWarning('unknown-container-image', file, line, missingImageProblem(image)));
+        problems.addWarnings(new LessonWarning(file, line, missingImageProblem(image)));
       for (const { type, href, line } of referencesOf(contents.files.get('lesson.md') ?? '')) {
         if (type !== 'link') continue;
         const problem = checkLink(href, contents);
-        if (problem) problems.addWarnings(textWarning('broken-link', line, problem));
+        if (problem) problems.addWarnings(textWarning(line, problem));
       }
     }
   }

@@ -47,7 +47,7 @@ function readOneFolder(given: string, site: string): Target {
   const entries = source ? [...lessonsOf(source.course), ...(source.course.examTasks ?? [])] : [];
   const id = entries.find((each) => each.path === path)?.id ?? ownId(folder);
   if (source && !entries.some((each) => each.id === id))
-    problems.warn('unlisted-folder', 'course.yaml', `./${path} is not listed, so students will not see it`);
+    problems.warn('course.yaml', `./${path} is not listed, so students will not see it`);
   const own = problems.under(path).attempt('lesson.md', 1, () => readOwnFolder(root ?? folder, { id, path }, problems));
   return { site, directory, source, isWholeCourse: false, folders: own ? [own] : [], problems };
 }

@@ -1,7 +1,5 @@
 // The course that `drydock init` writes.
 
-import { newestRelease } from '../../lessons/format/lesson-warning.ts';
-
 const courseYaml = (id: string) => `# All fields are described in the manual, under "Your own course".
 format: 1
 # Students' progress is stored under this ID, so keep it once you have published.
@@ -14,8 +12,6 @@ sections:
       - cluster-architecture # bundled: a lesson's ID follows #lesson/ in its URL
       - first-deployment
       - ./campus-web # your own: a folder with a lesson.md
-# drydock check --strict fails on the warnings of this release, and only prints newer ones.
-strictAsOf: ${newestRelease}
 
 # assignments: [replicaset]
 # exams: [ckad]

@@ -100,5 +100,5 @@ export async function checkSchemas(files: readonly ManifestFile[], problems: Pro
   for (const file of files)
     for (const { line, severity, message } of await manifestDiagnostics(file, files, 'error'))
       if (severity === 'error') problems.addErrors(new LessonError(file.name, line, message));
-      else problems.addWarnings(new LessonWarning('course-manifest', file.name, line, message));
+      else problems.addWarnings(new LessonWarning(file.name, line, message));
 }

@@ -40,7 +40,7 @@ function readFiles(folder: string, path: string, problems: Problems): Map<string
   }
   if (!found.has('lesson.md')) throw new Error(`${path} has no lesson.md`);
   if (found.delete('checks.ts'))
-    problems.warn('ignored-checks-file', 'checks.ts', 'ignored: a course runs no code. Use "- check:" in lesson.md');
+    problems.warn('checks.ts', 'ignored: a course runs no code. Use "- check:" in lesson.md');
 
   const files = new Map<string, string>();
   const add = (name: string, file: string) => {
@@ -48,12 +48,7 @@ function readFiles(folder: string, path: string, problems: Problems): Map<string
     const text = problems.readText(name, file);
     if (text !== undefined) files.set(name, text);
     else if (name === 'lesson.md') throw new Error(`${path}/lesson.md is not a text file`);
-    else
-      problems.warn(
-        'binary-file',
-        name,
-        "not published, because it is binary: put it among the course's starter files",
-      );
+    else problems.warn(name, "not published, because it is binary: put it among the course's starter files");
   };
   for (const name of selectFiles([...found.keys()])) add(name, found.get(name)!);
   for (const name of diagramFiles({ 'lesson.md': files.get('lesson.md')! })) {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
-import { LessonWarning, type Rule } from '../../lessons/format/lesson-warning.ts';
+import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isClutter, isUnpublished, readText } from './folder.ts';
 
@@ -15,14 +15,9 @@ export const printable = (text: string): string => text.replace(controlExceptNew
 export const formatProblem = (directory: string, { file, line, problem }: LessonError): string =>
   printable(`${join(directory, file)}:${line}: ${problem}`);
 
-export interface Warning {
-  rule: Rule;
-  message: string;
-}
-
 export class Problems {
   readonly errors: string[];
-  readonly warnings: Warning[];
+  readonly warnings: string[];
   readonly #directory: string;
 
   /** `directory` is the prefix of file names, as the user wrote it. */
@@ -42,13 +37,12 @@ export class Problems {
   }
 
   addWarnings(...found: LessonWarning[]): void {
-    for (const warning of found)
-      this.warnings.push({ rule: warning.rule, message: formatProblem(this.#directory, warning) });
+    for (const warning of found) this.warnings.push(formatProblem(this.#directory, warning));
   }
 
   /** Warns about a whole file. */
-  warn(rule: Rule, file: string, problem: string): void {
-    this.addWarnings(new LessonWarning(rule, file, 1, problem));
+  warn(file: string, problem: string): void {
+    this.addWarnings(new LessonWarning(file, 1, problem));
   }
 
   /** Records what `read` throws. `file` and `line` are for an error that has no position of its own. */
@@ -64,7 +58,7 @@ export class Problems {
   /** Whether a file is left out. Warns if the author may have meant to publish it. */
   skips(name: string): boolean {
     if (!isUnpublished(name)) return false;
-    if (!isClutter(name)) this.warn('hidden-file', name, 'not published, because its name starts with a dot');
+    if (!isClutter(name)) this.warn(name, 'not published, because its name starts with a dot');
     return true;
   }
 
@@ -72,8 +66,7 @@ export class Problems {
   readText(name: string, file: string): string | undefined {
     const { text, encoding, binary } = readText(file);
     if (binary) return undefined;
-    if (encoding === 'windows-1252')
-      this.warn('not-unicode', name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
+    if (encoding === 'windows-1252') this.warn(name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
     return text;
   }
 }

@@ -12,7 +12,7 @@ import { findInside, listFiles, resolveInside } from './folder.ts';
 import { readLessonIndex } from './lesson-index.ts';
 import { objectsOf, readManifests } from './manifests.ts';
 import { type OwnLesson, type OwnTask, readOwnFolder } from './own-lesson.ts';
-import { Problems, type Warning } from './problems.ts';
+import { Problems } from './problems.ts';
 import { checkSize } from './site-files.ts';
 
 export interface CourseFolder {
@@ -30,7 +30,7 @@ export interface CourseFolder {
   objects: CourseObject[];
   /** As "DIRECTORY/file:line: problem". A course with errors is neither served nor exported. */
   errors: string[];
-  warnings: Warning[];
+  warnings: string[];
 }
 
 const courseFile = 'course.yaml';

@@ -9,7 +9,7 @@ import { courseImages } from './images.ts';
 import { checkSchemas } from './manifests.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { pageFiles } from './page-files.ts';
-import { Problems, type Warning } from './problems.ts';
+import { Problems } from './problems.ts';
 import { type CourseFolder, readCourse } from './read.ts';
 import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
 import { unavailableImages } from './unavailable-images.ts';
@@ -34,7 +34,7 @@ const courseErrors = (errors: readonly string[]) =>
 export function readValidCourse(directory: string, { site, print }: CourseSiteOptions): ValidCourse {
   const read = readCourse(directory, site);
   const { course, errors, warnings } = read;
-  for (const { message } of warnings) print(`Warning: ${message}`);
+  for (const message of warnings) print(`Warning: ${message}`);
   if (course && errors.length === 0) return { ...read, course };
   throw courseErrors(errors);
 }
@@ -57,7 +57,7 @@ export async function checkClusterSettings(read: ValidCourse, site: string, prob
 export async function courseSite(
   read: ValidCourse,
   options: CourseSiteOptions,
-  warn = ({ message }: Warning) => options.print(`Warning: ${message}`),
+  warn = (message: string) => options.print(`Warning: ${message}`),
 ): Promise<SiteFiles> {
   const { course } = read;
   const problems = new Problems(dirname(read.file));

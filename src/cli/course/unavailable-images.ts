@@ -14,6 +14,6 @@ export async function unavailableImages({ course, manifests }: ValidCourse, site
   const texts = new Map(manifests.map(({ name, text }) => [name, text]));
   const inManifests = missingImages(texts, imageMapOf(course.imageMap), originOf);
   return [...inMap, ...inManifests].map(
-    ({ file, line, image }) => new LessonWarning('unknown-course-image', file, line, missingImageProblem(image)),
+    ({ file, line, image }) => new LessonWarning(file, line, missingImageProblem(image)),
   );
 }

@@ -11,7 +11,7 @@ const controllerName = `k8s.io/${ingressController}`;
 
 export function* unservedClasses(objects: readonly CourseObject[]): Generator<LessonWarning> {
   for (const { file, line, object } of objects) {
-    const warning = (problem: string) => new LessonWarning('unserved-class', file, line, problem);
+    const warning = (problem: string) => new LessonWarning(file, line, problem);
     const { provisioner } = object;
     const controller = object.spec?.['controller'];
     if (object.kind === 'StorageClass' && typeof provisioner === 'string' && !provisioners.includes(provisioner))

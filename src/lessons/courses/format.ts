@@ -6,7 +6,7 @@ import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
 import { parseReportUrl, reportUrlProblem } from '../../lib/report-url.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
-import { type LessonWarning, parseRelease, releaseProblem } from '../format/lesson-warning.ts';
+import type { LessonWarning } from '../format/lesson-warning.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
 import { type ImageEntry, type ImageMapEntry, readImageMap, readImages } from './images.ts';
@@ -37,8 +37,6 @@ export interface Course {
   /** Of the titles, the description, and the course's own lessons and exam tasks. */
   language?: TextLanguage | undefined;
   reportUrl: string | undefined;
-  /** The release whose warnings fail `drydock check --strict`. */
-  strictAsOf: string | undefined;
   /** Includes the section that `assignments` stands for. */
   sections: { title: string; line: number; lessons: CourseEntry[] }[];
   exams: NameEntry<ExamName>[];
@@ -64,7 +62,6 @@ const keys = [
   'description',
   'language',
   'reportUrl',
-  'strictAsOf',
   'sections',
   'assignments',
   'exams',
@@ -77,6 +74,8 @@ const keys = [
   'images',
   'imageMap',
   'packages',
+  // Ignored. `drydock init` of 0.7 wrote it into every course.
+  'strictAsOf',
 ] as const;
 
 const leadingDotOrAnySlash = /^\.|[/\\]/;
@@ -162,12 +161,6 @@ function readLanguage(yaml: YamlReader, field: Field): TextLanguage | undefined 
   return parseLanguage(tag) ?? yaml.fail(field, problem);
 }
 
-function readRelease(yaml: YamlReader, field: Field): string | undefined {
-  const text = yaml.string(field);
-  if (text === undefined) return undefined;
-  return parseRelease(text) ?? yaml.fail(field, releaseProblem(field.name, text));
-}
-
 function readNames<Name extends string>(
   yaml: YamlReader,
   field: Field,
@@ -223,7 +216,6 @@ function readCourse(yaml: YamlReader, fields: Record<(typeof keys)[number], Fiel
     description: yaml.string(fields.description) ?? '',
     language: readLanguage(yaml, fields.language),
     reportUrl: readReportUrl(yaml, fields.reportUrl),
-    strictAsOf: readRelease(yaml, fields.strictAsOf),
     sections,
     exams: readNames(yaml, fields.exams, '[ckad]', (item) => yaml.choice(item, 'exam', examNames)),
     examTasks: fields.examTasks.node ? yaml.unique(tasks, describeEntry('exam task', renamed)) : undefined,

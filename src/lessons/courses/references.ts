@@ -41,7 +41,7 @@ function* prerequisiteWarnings(course: Course, { lessons }: Available): Generato
       const at = positions.get(id) ?? -1;
       const listed = entries[at];
       const warning = (problem: string) =>
-        new LessonWarning('prerequisite', 'course.yaml', entry.line, `${nameOf(entry)} builds on ${problem}`);
+        new LessonWarning('course.yaml', entry.line, `${nameOf(entry)} builds on ${problem}`);
       if (listed) {
         if (at > position) yield warning(`${nameOf(listed)}, which comes later (line ${listed.line})`);
       } else if (prerequisites.has(id)) yield warning(`${id}, which is not in the course`);

@@ -25,7 +25,7 @@ export function yamlErrors(name: string, text: string): LessonWarning[] {
   const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
   if (!error) return [];
   const line = text.slice(0, error.pos[0]).split('\n').length;
-  return [new LessonWarning('invalid-yaml', name, line, `invalid YAML: ${error.message.split('\n')[0]}`)];
+  return [new LessonWarning(name, line, `invalid YAML: ${error.message.split('\n')[0]}`)];
 }
 
 /** `title` is the heading of the step, if the lines are in one. */
@@ -33,14 +33,12 @@ function* checkLines(lines: readonly SourceLine[], isExam: boolean, title?: Sour
   for (const { number, heading, isUnclosed } of lines) {
     if (isUnclosed) {
       yield textWarning(
-        'unclosed-fence',
         number,
         'unclosed code block: end it with a matching fence, and indent every line of it equally',
       );
     }
     if (heading?.depth === 2) {
       yield textWarning(
-        'heading-is-no-step',
         number,
         'this heading is not a step: start the line with "## " like the others. For a rule, put a blank line before "---"',
       );
@@ -56,23 +54,21 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
   const path = imagePath(href);
   if (!path || !isSvg(path)) {
     return textWarning(
-      'unsupported-image-file',
       line,
       `unsupported image ${href.slice(0, maxShownHrefLength)}: use an SVG file in the lesson's folder`,
     );
   }
   const source = files.get(path);
-  if (source === undefined)
-    return textWarning('missing-image-file', line, `the image ${path} is missing, or too large to import`);
+  if (source === undefined) return textWarning(line, `the image ${path} is missing, or too large to import`);
   const error = svgError(path, source);
-  if (error) return new LessonWarning('invalid-svg', error.file, error.line, error.problem);
+  if (error) return new LessonWarning(error.file, error.line, error.problem);
   const external = linkedImage.exec(source);
   if (external) {
     const at = source.slice(0, external.index).split('\n').length;
-    return new LessonWarning('linked-image-in-svg', path, at, 'linked images are not loaded: embed them in the SVG');
+    return new LessonWarning(path, at, 'linked images are not loaded: embed them in the SVG');
   }
   if (text || source.includes('<title')) return undefined;
-  return textWarning('image-without-description', line, `the image has no description: write ![Description](${href})`);
+  return textWarning(line, `the image has no description: write ![Description](${href})`);
 }
 
 /** A link that opens a file in the editor. Captures the file's path. */
@@ -81,7 +77,7 @@ export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\
 function checkLink({ href, line }: Reference, files: Files): LessonWarning | undefined {
   const [, name] = editorLink.exec(href) ?? [];
   if (!name || files.has(`files/${name}`)) return undefined;
-  return textWarning('missing-linked-file', line, `the linked file ${name} is not in files/`);
+  return textWarning(line, `the linked file ${name} is not in files/`);
 }
 
 /** The warnings about lesson.md and the files that it refers to. */
@@ -106,7 +102,7 @@ function* checkText(files: Files): Generator<LessonWarning> {
     const usesAnswer = conditions.some(({ text }) => text.includes(answerVariable));
     if (!usesAnswer || answerLabel) continue;
     const problem = `${id} uses ${answerVariable} but has no answer field: add "- answer: LABEL" below it`;
-    yield textWarning('missing-answer-field', line, problem);
+    yield textWarning(line, problem);
   }
 }
 

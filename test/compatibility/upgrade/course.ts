@@ -87,10 +87,9 @@ export async function writeCourse(setup: Setup, command: string, features: Cours
   log('wrote a course');
 }
 
-export async function upgradeCourse(setup: Setup, { hasLessonSandboxes, hasExtraTime }: CourseFeatures): Promise<void> {
+export async function upgradeCourse(setup: Setup, { hasExtraTime }: CourseFeatures): Promise<void> {
   const { course, site } = pathsOf(setup);
-  const report = drydock(currentCommand, 'check', course, '--static', '--strict');
-  if (!hasLessonSandboxes) expect(report).toContain('reset.txt:1: warning');
+  drydock(currentCommand, 'check', course, '--static', '--strict');
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
   const output = await publish(setup, currentCommand, async (page) => {
     await checkBuild(page, site);

@@ -45,7 +45,7 @@ export function warnIfEmulated(entry: ImageEntry, { architecture }: CourseImage,
     'it is an amd64 image, which needs the add-on amd64-emulation and can take minutes to start. An image built FROM a bundled one is much faster';
   if (architecture !== 'amd64') return;
   const found = imageProblem(entry, problem);
-  problems.addWarnings(new LessonWarning('amd64-image', found.file, found.line, found.problem));
+  problems.addWarnings(new LessonWarning(found.file, found.line, found.problem));
 }
 
 function readFolder(path: string, { folder, problems }: SourceOptions): Pick<ImageSource, 'bases' | 'content'> {

@@ -42,7 +42,7 @@ export function imageWorkspace(builtSite?: string, mirrors: Mirror[] = []) {
       const tree = new FileTree().apply(await readEntries(await registry.blob(layers.at(-1)?.digest ?? '')));
       return Buffer.from(tree.stat(path)?.data ?? []);
     }
-    return { files, read, warnings: problems.warnings.map(({ message }) => message) };
+    return { files, read, warnings: problems.warnings };
   }
   return { ...space, publish };
 }

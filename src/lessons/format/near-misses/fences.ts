@@ -1,6 +1,6 @@
 // Finds code blocks with a mistyped fence or language, which lose their formatting or their run buttons.
 
-import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
+import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { intendedName } from './typo.ts';
 
@@ -19,13 +19,13 @@ export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<Lesson
   let openFence: string | undefined;
   let inMistypedBlock = false;
   for (const { text, literal, number } of lines) {
-    const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
+    const warning = (problem: string) => textWarning(number, problem);
     if (!literal) {
       if (text.trim()) openFence = undefined;
       if (!mistypedFence.test(text)) continue;
       inMistypedBlock = !inMistypedBlock;
       if (inMistypedBlock) {
-        yield warning('mistyped-fence', 'this is not a code fence: start and end the block with three backticks (```)');
+        yield warning('this is not a code fence: start and end the block with three backticks (```)');
       }
     }
     if (literal !== 'code') continue;
@@ -41,7 +41,7 @@ export function* fenceNearMisses(lines: readonly SourceLine[]): Generator<Lesson
     openFence = fence;
     const meant = runnableLanguage(language);
     if (meant && meant !== language) {
-      yield warning('mistyped-language', `"${language}" gets no run buttons: write ${fence}${meant}`);
+      yield warning(`"${language}" gets no run buttons: write ${fence}${meant}`);
     }
   }
 }

@@ -1,7 +1,7 @@
 // Finds lines that were meant to start a step, the teacher's notes or an exam task's solution, but are plain text.
 
 import { solutionHeading } from '../../exams/task.ts';
-import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
+import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { addedIn, notesHeading } from '../step-text.ts';
 import { intendedName } from './typo.ts';
@@ -40,29 +40,26 @@ export function* headingNearMisses(
   for (const line of allLines) {
     const { text, heading, number } = line;
     if (line.literal) continue;
-    const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
+    const warning = (problem: string) => textWarning(number, problem);
     if (heading?.depth === 3) inNotes = title !== undefined && notesHeading.test(heading.text);
     const label = labelOf(line);
     const { hashes, rest = '' } = mistypedHeading.exec(text)?.groups ?? {};
 
     if (!inNotes && notesLabel.test(label)) {
-      yield warning('visible-notes', 'students see these notes: write "### For the teacher", inside a step');
+      yield warning('students see these notes: write "### For the teacher", inside a step');
     } else if (awaitsSolution && solutionLabel.test(label)) {
-      yield warning('visible-solution', 'candidates see this solution in the task: write "### Solution"');
+      yield warning('candidates see this solution in the task: write "### Solution"');
     } else if (hashes) {
       const marker = '#'.repeat(hashes.length);
-      yield warning('mistyped-heading', `this line is not a heading: write "${marker} ${rest.trim()}"`);
+      yield warning(`this line is not a heading: write "${marker} ${rest.trim()}"`);
     } else if (heading?.depth === 1) {
-      yield warning('level-one-heading', `this heading is not a step: write "## ${heading.text}"`);
+      yield warning(`this heading is not a step: write "## ${heading.text}"`);
     } else if (heading && label === 'key terms' && !keyTermsHeading.test(heading.text)) {
-      yield warning('key-terms-heading', 'the search does not find these terms: write "### Key terms"');
+      yield warning('the search does not find these terms: write "### Key terms"');
     }
 
     if (revisionMarkerLike.test(text) && !addedIn(line).revision) {
-      yield warning(
-        'ignored-revision-marker',
-        'this marker is ignored: end the line with "<!-- added in revision NUMBER -->"',
-      );
+      yield warning('this marker is ignored: end the line with "<!-- added in revision NUMBER -->"');
     }
   }
 }

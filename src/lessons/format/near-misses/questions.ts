@@ -1,11 +1,11 @@
 // Finds questions that are shown as plain text, whole or in part, which gives away their answers.
 
-import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
+import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import type { SourceLine } from '../source-lines.ts';
 import { choiceItem, feedbackItem, isTask, notesHeading, questionHeading, readChoices } from '../step-text.ts';
 import { intendedName } from './typo.ts';
 
-const warning = (rule: Rule, { number }: SourceLine, problem: string) => textWarning(rule, number, problem);
+const warning = ({ number }: SourceLine, problem: string) => textWarning(number, problem);
 
 const invalidChoice = 'invalid choice: write "- ( ) wrong" or "- (x) right"';
 const invalidFeedback = 'students see this feedback before they answer: write "  - feedback: ..." below its choice';
@@ -95,23 +95,19 @@ function cutShortProblem(question: Question, next: SourceLine): string | undefin
 
 function checkQuestion(question: Question, inStep: boolean): LessonWarning | undefined {
   if (!inStep) {
-    return warning(
-      'question-outside-step',
-      question.heading,
-      'a question must be in a step: add a "## " heading above it',
-    );
+    return warning(question.heading, 'a question must be in a step: add a "## " heading above it');
   }
   const malformed = question.body.find((line) => looksLikeChoice(line) && !choiceItem.test(line.item ?? ''));
-  if (malformed) return warning('invalid-choice', malformed, invalidChoice);
+  if (malformed) return warning(malformed, invalidChoice);
 
   const [next] = question.following;
   const problem = next && cutShortProblem(question, next);
-  if (problem) return warning('question-cut-short', next, looksLikeFeedback(next) ? invalidFeedback : problem);
+  if (problem) return warning(next, looksLikeFeedback(next) ? invalidFeedback : problem);
 
   const mistyped = question.body.find((line) => looksLikeFeedback(line) && !feedbackItem.test(line.item ?? ''));
   const unindented = next && !question.hasAnswer && looksLikeFeedback(next) ? next : undefined;
   const feedback = mistyped ?? unindented;
-  return feedback && warning('feedback-read-as-text', feedback, invalidFeedback);
+  return feedback && warning(feedback, invalidFeedback);
 }
 
 /** The lines from one heading to the next. */
@@ -143,11 +139,11 @@ function checkStrayChoice(lines: readonly SourceLine[], index: number, section: 
 
   if (section.isQuestion && label === section.start) {
     const problem = 'this choice is shown as text: put the choices together, directly below their heading';
-    return warning('choice-apart-from-question', line, problem);
+    return warning(line, problem);
   }
   const kind = label ? kindOf(label.text) : 'Quiz';
   const problem = `this question is shown as text, with its answer: write "### ${kind}: QUESTION" directly above the choices`;
-  return warning('question-read-as-text', label ?? line, problem);
+  return warning(label ?? line, problem);
 }
 
 /** `title` is the heading of the step, if the lines are in one. */

@@ -1,6 +1,6 @@
 // Finds tasks and their fields that are read as text, or as part of another task.
 
-import { type LessonWarning, type Rule, textWarning } from '../lesson-warning.ts';
+import { type LessonWarning, textWarning } from '../lesson-warning.ts';
 import { type SourceLine, withoutComment } from '../source-lines.ts';
 import { fieldOf, isTask } from '../step-text.ts';
 import { conditionNearMiss } from './condition.ts';
@@ -46,12 +46,10 @@ function intendedField({ text }: SourceLine): string | undefined {
 
 function* checkTaskLine(line: SourceLine, isStep: boolean): Generator<LessonWarning> {
   if (!isStep) {
-    const rule = isCheckbox(line) ? 'task-outside-step' : 'mistyped-task';
-    yield textWarning(rule, line.number, 'a task must be in a step: add a "## " heading above it');
+    yield textWarning(line.number, 'a task must be in a step: add a "## " heading above it');
   } else if (!isTask(line.item ?? '')) {
-    const rule = isCheckbox(line) ? 'invalid-task' : 'mistyped-task';
     const problem = 'invalid task: write "- [ ] `id` Text", with an ID of lowercase letters, digits and "-"';
-    yield textWarning(rule, line.number, problem);
+    yield textWarning(line.number, problem);
   }
 }
 
@@ -59,32 +57,26 @@ export function* taskNearMisses(lines: readonly SourceLine[], isStep: boolean): 
   /** The indentation of the latest task, until an item at its level follows. */
   let taskIndent: number | undefined;
   let inTask = false;
-  let hasCheckbox = false;
   for (const line of lines) {
     const { number, text, item = '' } = line;
     if (line.literal || !text.trim()) continue;
-    const warning = (rule: Rule, problem: string) => textWarning(rule, number, problem);
+    const warning = (problem: string) => textWarning(number, problem);
     const indent = text.search(/\S/);
     const name = fieldItem.exec(item)?.groups?.['name'];
     const field = taskIndent === undefined ? undefined : fieldOf(line);
 
     if (isCheckbox(line) || resemblesCheckbox(line)) {
-      hasCheckbox ||= isCheckbox(line);
       taskIndent = indent;
       inTask = true;
       yield* checkTaskLine(line, isStep);
     } else if (field) {
       if (field.name !== 'check') continue;
       const problem = conditionNearMiss(withoutComment(field.value));
-      if (problem) yield warning('condition-typo', problem);
+      if (problem) yield warning(problem);
     } else if (inTask && intendedField(line)) {
-      yield warning('field-read-as-text', `this line is read as text: write "  - ${intendedField(line)}: ..."`);
+      yield warning(`this line is read as text: write "  - ${intendedField(line)}: ..."`);
     } else if (name) {
-      // These cases get a newer rule: release 0.5 did not know "points", and accepted an indented field anywhere
-      // below a task.
-      const isNewerCase = /points/i.test(name) || (hasCheckbox && fieldOf(line));
-      const problem = `"${name}:" must be indented below its task: "  - ${name}: ..."`;
-      yield warning(isNewerCase ? 'detached-field' : 'unindented-field', problem);
+      yield warning(`"${name}:" must be indented below its task: "  - ${name}: ..."`);
     } else if (indent <= (taskIndent ?? 0)) {
       inTask = false;
       if (item) taskIndent = undefined;

@@ -50,7 +50,7 @@ export function* variableNearMisses(
       const isShellVariable = written.startsWith('$') && shellVariables.has(meant);
       if (!names.has(meant) || isShellVariable) continue;
       const problem = `${written} is not replaced by its value: write @{${meant}}`;
-      yield textWarning('unreplaced-variable', line.number, problem);
+      yield textWarning(line.number, problem);
     }
   }
 }

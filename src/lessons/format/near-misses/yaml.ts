@@ -54,7 +54,7 @@ export function cutValues(file: string, written: string, parsed: string, documen
 
       const fix = JSON.stringify(`${value} ${comment}`.trim());
       const problem = `"#" starts a comment, so the value is "${value}": write ${fix}`;
-      found.push(new LessonWarning('value-cut-by-comment', file, line, problem));
+      found.push(new LessonWarning(file, line, problem));
     },
   });
   return found;
@@ -72,7 +72,7 @@ export function frontMatterNearMisses(yaml: string): LessonWarning[] {
     const name = intendedName(withoutSeparators, frontMatterKeys);
     if (!name || document.has(name) || !isScalar(key)) continue;
     const line = lineAt(parsed, key.range?.[0]);
-    warnings.push(textWarning('misspelt-key', line, `"${key}" is ignored: did you mean "${name}"?`));
+    warnings.push(textWarning(line, `"${key}" is ignored: did you mean "${name}"?`));
   }
   return warnings;
 }
