@@ -33,7 +33,7 @@ test('reports all problems by file and line', () => {
   const { errors, warnings } = readCourse(course, site);
   expect(errors).toEqual([
     expect.stringContaining(join(course, 'campus-web/solution/steps.txt:4: ')),
-    join(course, 'course.yaml:18: starter does not exist'),
+    join(course, 'course.yaml:16: starter does not exist'),
     expect.stringMatching(/course.yaml:10: .*"cluster-architecture"/),
   ]);
   expect(warnings).toEqual([]);
