@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { lessonCatalog } from '../index.ts';
 import { choiceOrder, isCorrect, tally } from './answers.ts';
-import { progressCsv } from './gradebook/gradebook.ts';
+import { progressCsv } from './gradebook.ts';
 import { readStudent, writeProgress } from './progress-file.ts';
 import { LessonRecord } from './record.ts';
 
@@ -34,7 +34,7 @@ test('the teacher sees the first attempt, and ignores choices that do not exist'
     );
   };
   const students = [student(1, 2, 0), student(0), student(7), student(0.5)];
-  const rows = progressCsv(students, { lessons, isBundledCourse: true }, 'fixed').trim().split('\r\n');
+  const rows = progressCsv(students, lessons).trim().split('\r\n');
   expect(rows.map((row) => row.split(',').slice(-2))).toEqual([
     ['~own: right answers', '~own: answers'],
     ['0', 'Why? Wrong: b'],

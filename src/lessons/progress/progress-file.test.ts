@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
 import { version } from '../../lib/version.ts';
 import { type LessonSummary, readProgress } from '../render/view.ts';
-import { type Layout, progressCsv } from './gradebook/gradebook.ts';
+import { progressCsv } from './gradebook.ts';
 import {
   newestOf,
   readStudent,
   readStudentFile,
-  type Student,
   withDistinctNames,
   writeProgress,
 } from './progress-file.ts';
@@ -23,9 +22,7 @@ const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => 
   paths: [],
   terms: [],
 });
-const lessons = [lesson('01-a', 'A, or "a"', [['x'], ['y', 'z']]), lesson('02-b', 'B', [['x']])];
-const toCsv = (students: Student[], listed: LessonSummary[], layout: Layout = '0.6') =>
-  progressCsv(students, { lessons: listed, isBundledCourse: false }, layout);
+const lessons = [lesson('01-a', 'A', [['x'], ['y', 'z']]), lesson('02-b', 'B', [['x']])];
 
 test("a student's file round-trips to the teacher", () => {
   const progress = { ...readProgress(undefined), started: true, passed: ['x', 'y'], helped: ['y'], began: 60_000 };
@@ -38,12 +35,16 @@ test("a student's file round-trips to the teacher", () => {
     studentId: '',
     startTimes: [60_000],
     saved: '1970-01-01T00:00:00.000Z',
-    results: { '01-a': { passed: 2, tasks: 3, helped: 1, states: { x: 'passed', y: 'shown', z: 'open' }, minutes: 5 } },
+    results: { '01-a': { passed: 2, tasks: 3, helped: 1, minutes: 5 } },
   });
-  expect(toCsv([ada, { ...ada, name: '=1+1', saved: '', results: {} }], lessons)).toBe(
-    '\ufeffName,Saved,"A, or ""a"" (of 3)","A, or ""a"": shown","A, or ""a"": minutes",Drydock version\r\n' +
-      `Ada,1970-01-01T00:00:00.000Z,2,1,5,${version}\r\n'=1+1,,,,,${version}\r\n`,
-  );
+  const lessonHeaders = (id: string) =>
+    `${id}: passed,${id}: tasks,${id}: shown,${id}: minutes,${id}: right answers,${id}: answers`;
+  expect(progressCsv([ada, { ...ada, name: '=1+1, or "a"', saved: '', results: {} }], lessons).split('\r\n')).toEqual([
+    `\ufeffName,Saved,Student ID,Drydock version,Practice exams,${lessonHeaders('01-a')},${lessonHeaders('02-b')}`,
+    `Ada,1970-01-01T00:00:00.000Z,,${version},,2,3,1,5,0,,,,,,,`,
+    `"'=1+1, or ""a""",,,${version},,,,,,,,,,,,,`,
+    '',
+  ]);
 });
 
 test('names the kind of file that was handed in instead, whatever its size', async () => {
@@ -68,7 +69,7 @@ test('rejects other files and ignores invalid entries', () => {
     studentId: '',
     startTimes: [],
     saved: '',
-    results: { '01-a': { passed: 1, tasks: 3, helped: 0, states: { x: 'passed', y: 'open', z: 'open' }, minutes: 0 } },
+    results: { '01-a': { passed: 1, tasks: 3, helped: 0, minutes: 0 } },
   });
 });
 
@@ -107,7 +108,7 @@ test.each(['A;=1+1;', 'A\t=1+1', 'A\n@SUM(1)', 'A; +1', 'A;"=1"', 'A,-1', ' =1',
   'no separator makes a formula of %j',
   (text) => {
     const student = { ...readStudent(file(1, 5), lessons), name: text, saved: text };
-    const cells = toCsv([student], [lesson('01-a', text, [])]).split(/[,;\t\r\n]/);
+    const cells = progressCsv([student], [lesson('01-a', text, [])]).split(/[,;\t\r\n]/);
     expect(cells.filter((cell) => /^[\s"]*[=+\-@]/.test(cell))).toEqual([]);
   },
 );
@@ -120,6 +121,5 @@ test('a lesson that was completed before a task was added is complete in the tab
     revised,
   );
   expect(student.results['a']).toMatchObject({ passed: 1, tasks: 1 });
-  expect(toCsv([student], revised)).toMatch(/,Begun before tasks were added,Drydock version\r\n.*,1,0,0,A: 1 of 1,/);
-  expect(toCsv([student], revised, 'fixed')).toMatch(/,a: passed,a: tasks,.*\r\n.*,,1,1,0,0,0,\r\n/);
+  expect(progressCsv([student], revised)).toMatch(/,a: passed,a: tasks,.*\r\n.*,,1,1,0,0,0,\r\n/);
 });

@@ -39,16 +39,11 @@ interface FileContent {
   lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended' | 'revision' | 'answers'>>;
 }
 
-/** A task that "Show me" solved is `shown`. */
-type TaskState = 'open' | 'passed' | 'shown';
-
 interface Result {
   passed: number;
   tasks: number;
   /** How many of the passed ones "Show me" solved. */
   helped: number;
-  /** The tasks that complete the lesson for this student, by ID. */
-  states: Record<string, TaskState>;
   /** Whole minutes from the first to the last task; 0 if not known. */
   minutes: number;
   /** First attempts by question ID, if there are any. */
@@ -222,17 +217,12 @@ export function readStudent(file: string | Uint8Array, lessons: readonly LessonS
     const helped = new Set(texts(own['helped']));
     const tasks = requiredTasks(lesson, { passed: [...passed], revision: number(own['revision']) || 1 });
     const done = tasks.filter((task) => passed.has(task));
-    const stateOf = (task: string): TaskState => {
-      if (!passed.has(task)) return 'open';
-      return helped.has(task) ? 'shown' : 'passed';
-    };
     const began = number(own['began']);
     const minutes = Math.round((number(own['ended']) - began) / 60_000);
     results[id] = {
       passed: done.length,
       tasks: tasks.length,
       helped: done.filter((task) => helped.has(task)).length,
-      states: Object.fromEntries(tasks.map((task) => [task, stateOf(task)])),
       minutes: began ? Math.max(0, minutes) : 0,
       ...answersIn(own, lesson),
     };

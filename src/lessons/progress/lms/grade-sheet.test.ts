@@ -9,7 +9,7 @@ const ada: ClassStudent = {
   studentId: 'x7',
   startTimes: [5],
   saved: '',
-  results: { pods: { passed: 2, helped: 1, tasks: 3, minutes: 0, states: {} } },
+  results: { pods: { passed: 2, helped: 1, tasks: 3, minutes: 0 } },
 };
 const gradesOf = ({ rows }: GradeSheet) => rows.map(({ grades }) => Object.fromEntries(grades));
 
