@@ -1,5 +1,5 @@
 // The long suites, test/**/*.suite.ts, which run only when asked for. Name one file, and give it its arguments in
-// SUITE_ARGS, as test/suites/run-suite.ts does for the npm scripts.
+// SUITE_ARGS, as test/suites/run-suite.ts does.
 
 import { defineConfig } from '@playwright/test';
 import base from './playwright.config.ts';

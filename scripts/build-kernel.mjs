@@ -1,6 +1,6 @@
 // The kernel of a worker node, made anew: Debian's linux-source with images/kernel/config, as images/kernel/bzImage.
 //
-//   npm run kernel        on Debian 12 as root
+//   node scripts/build-kernel.mjs        on Debian 12 as root
 //
 // The result is under version control, so that nobody who only wants to run a node compiles a kernel. A test notices when the configuration and the kernel
 // part ways: then run this and commit what it leaves.

@@ -2,6 +2,6 @@ import { expect, it } from 'vitest';
 import { madeFrom } from '../src/cri/docker/agent/program.ts';
 import { sourceHash } from './docker-agent.mjs';
 
-it('the agent of Docker hosts was compiled from the sources beside it (if not: npm run docker-agent)', () => {
+it('the agent of Docker hosts was compiled from the sources beside it (if not: node scripts/docker-agent.mjs)', () => {
   expect(madeFrom).toBe(sourceHash());
 });

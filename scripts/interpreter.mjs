@@ -1,4 +1,4 @@
-// npm run interpreter: compiles src/machine/interpreter/interpreter.c into program.ts beside it. To be run, as root on Debian, when its sources have changed; a test
+// Compiles src/machine/interpreter/interpreter.c into program.ts beside it. To be run, as root on Debian, when its sources have changed; a test
 // says so.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ if (process.argv[1] === import.meta.filename) {
   for (const file of [object, output]) rmSync(file);
   if (/\(data |global\.get/.test(listing))
     throw new Error("the interpreter has data or a stack, which would lie in v86's memory");
-  const text = `// Made by npm run interpreter from interpreter.c: the WebAssembly module, packed with gzip, in base64.
+  const text = `// Made by scripts/interpreter.mjs from interpreter.c: the WebAssembly module, packed with gzip, in base64.
 
 export const madeFrom = '${sourceHash()}';
 

@@ -1,4 +1,4 @@
-// npm test, test:full and test:release: installs the npm packages, which the runner (test/main.ts) needs, and starts it.
+// npm test: installs the npm packages, which the runner (test/main.ts) needs, and starts it.
 
 import { ensureDependencies, ensureGenerated } from './lib/run.mjs';
 

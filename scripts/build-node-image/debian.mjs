@@ -1,4 +1,4 @@
-// Installs compilers with apt for the maintainer commands that need them, such as `npm run kernel`. Neither `npm start` nor the image build uses this.
+// Installs compilers with apt for the maintainer commands that need them, such as `node scripts/build-kernel.mjs`. Neither `npm start` nor the image build uses this.
 
 import { existsSync } from 'node:fs';
 import { program, say } from './context.mjs';

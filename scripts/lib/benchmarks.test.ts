@@ -24,7 +24,7 @@ test.each(['etdc', 'median'])('lists the benchmarks and fails for the unknown na
   expect(error).toHaveBeenCalledWith(expect.stringMatching(/^Unknown benchmark.* etcd /s));
 });
 
-test.each(['e2e', 'node'])('passes the arguments to %s unchanged, and returns its exit code', async (name) => {
+test('passes the arguments unchanged, and returns the exit code', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drydock bench-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const source = `
@@ -36,6 +36,6 @@ test.each(['e2e', 'node'])('passes the arguments to %s unchanged, and returns it
   const output = join(folder, 'args.json');
   const args = ['--help', 'two words', '"a" & $b', ''];
 
-  expect(await runBenchmark([name, output, ...args], folder)).toBe(7);
+  expect(await runBenchmark(['e2e', output, ...args], folder)).toBe(7);
   expect(JSON.parse(readFileSync(output, 'utf8'))).toEqual(args);
 });

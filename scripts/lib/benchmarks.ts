@@ -37,7 +37,6 @@ export const benchmarks = new Map([
   ['whatif', 'The time for ten workloads, and how it grows with experiments and pods'],
 ]);
 
-const aliases = new Map([['node', 'e2e']]);
 const usageErrorCode = 2;
 
 function usage(): string {
@@ -48,13 +47,12 @@ function usage(): string {
 
 /** Runs the benchmark that the first argument names with the other arguments, and returns its exit code. */
 export async function runBenchmark(args: string[], folder = join(root, 'test', 'bench')): Promise<number> {
-  const [requested, ...benchmarkArgs] = args;
-  if (requested === undefined || requested === '--help' || requested === '-h') {
+  const [name, ...benchmarkArgs] = args;
+  if (name === undefined || name === '--help' || name === '-h') {
     console.log(usage());
     return 0;
   }
 
-  const name = aliases.get(requested) ?? requested;
   if (!benchmarks.has(name)) {
     console.error(`Unknown benchmark "${name}".\n\n${usage()}`);
     return usageErrorCode;

@@ -1,6 +1,6 @@
-// Running programs from our scripts: inherited output, a clear failure, and what a fresh Debian machine needs installed.
+// Runs programs from our scripts, with inherited output and a clear failure.
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -77,8 +77,6 @@ export async function npmInstall(cwd, ...args) {
   await must(program, [...flags, 'install', ...installFlags, ...args], { cwd, env });
 }
 
-const hasCommand = (name) => spawnSync('sh', ['-c', `command -v ${name}`], { stdio: 'ignore' }).status === 0;
-
 /** Installs the npm dependencies unless they are those of package-lock.json already. */
 export async function ensureDependencies() {
   const stamp = join(root, 'node_modules', '.drydock-lock');
@@ -91,20 +89,6 @@ export async function ensureDependencies() {
   await npmInstall(root);
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, wanted);
-}
-
-/** Installs a Debian package unless `command` is there. Returns whether the command is there in the end. */
-export async function ensureDebian(command, packages) {
-  if (hasCommand(command)) return true;
-  if (!hasCommand('apt-get') || process.getuid?.() !== 0) return false;
-  console.log(`installing ${packages.join(' ')} ...`);
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const quiet = { env, stdio: ['ignore', 'ignore', 'inherit'] };
-  const wait = ['-o', 'DPkg::Lock::Timeout=600'];
-  if ((await run('apt-get', [...wait, 'update', '-qq'], quiet)) !== 0) return false;
-  if ((await run('apt-get', [...wait, 'install', '-y', '-qq', '--no-install-recommends', ...packages], quiet)) !== 0)
-    return false;
-  return hasCommand(command);
 }
 
 /** Generates src/api/generated unless it is newer than what it is made from. */

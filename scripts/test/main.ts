@@ -1,4 +1,4 @@
-// npm test, test:full and test:release. See docs/contributing/testing.md.
+// npm test. See docs/contributing/testing.md.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

@@ -1,4 +1,4 @@
-// The command line of npm test, test:full and test:release. See docs/contributing/testing.md.
+// The command line of npm test. See docs/contributing/testing.md.
 
 import { parseArgs } from 'node:util';
 import { wholeOption } from '../lib/whole-option.ts';
@@ -54,8 +54,7 @@ export function parseOptions(args: string[]) {
   type Name = keyof typeof values;
   const given = (...names: Name[]) => names.filter((name) => values[name] !== undefined);
   if (!values.release)
-    for (const name of given('seed', 'exhaustive', 'fresh', 'carry-over'))
-      throw new Error(`--${name} applies only to npm run test:release`);
+    for (const name of given('seed', 'exhaustive', 'fresh', 'carry-over')) throw new Error(`--${name} needs --release`);
   if (!values.changed && values.since !== undefined) throw new Error('--since needs --changed');
   if (values.since === '') throw new Error('--since needs a revision, such as main');
   const conflicts: [Name, ...Name[]][] = [

@@ -82,7 +82,7 @@ test('--changed limits the checks to the changed files, unless the configuration
 });
 
 test.each([
-  ['--seed=1', '--seed applies only to npm run test:release'],
+  ['--seed=1', '--seed needs --release'],
   ['--release --seed=', '--seed=N must be a whole number'],
   ['--release --exhaustive --seed=1', '--exhaustive cannot be combined with --seed'],
   ['--changed --ci', '--changed cannot be combined with --ci'],

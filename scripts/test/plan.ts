@@ -58,7 +58,7 @@ export async function planRun(options: Options, previousSeed?: number): Promise<
     if (wanted.quick) part.files.add(smokeSpec);
     return { steps: keepingNamed(narrowSteps(steps, part)), notes: part.notes };
   }
-  const repeat = ['npm run test:release --', `--seed=${seed}`, ...names].join(' ');
+  const repeat = ['npm test -- --release', `--seed=${seed}`, ...names].join(' ');
   const notes = seed === undefined ? [] : [`sample of seed ${seed}. Repeat it with: ${repeat}`];
   return { steps, notes, seed };
 }

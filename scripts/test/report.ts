@@ -72,7 +72,7 @@ export function countLines(output: string): Counts | undefined {
 /** The skips that --strict forbids: all except tests that do not apply, and those left to another tier. */
 export function unexpectedSkips(counts: Counts | undefined, isRelease = false): string[] {
   const exempt = isRelease
-    ? /^(not applicable:|runs in npm run test:full|runs with --exhaustive)/
-    : /^(not applicable:|test:docker:|runs in npm run test:release)/;
+    ? /^(not applicable:|runs in the full tier|runs with --exhaustive)/
+    : /^(not applicable:|Docker tests:|runs in the release tier)/;
   return Object.keys(counts?.skips ?? {}).filter((reason) => !exempt.test(reason));
 }

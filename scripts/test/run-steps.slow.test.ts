@@ -43,9 +43,9 @@ test('a suite fails by its counts or without them, and its dependants do not run
 test.each([
   ['no Firefox', 'release', false, 'skip'],
   ['no Firefox', 'full', true, 'FAIL'],
-  ['runs in npm run test:release', 'full', true, 'skip'],
-  ['test:docker: needs root', 'full', true, 'skip'],
-  ['test:docker: needs root', 'release', true, 'FAIL'],
+  ['runs in the release tier', 'full', true, 'skip'],
+  ['Docker tests: needs root', 'full', true, 'skip'],
+  ['Docker tests: needs root', 'release', true, 'FAIL'],
 ] as const)('the skip "%s" in the %s tier, strict %s, is a %s', async (reason, tier, strict, status) => {
   expect(await run([fake('a.mjs', '', { tiers: [tier], skip: () => reason })], { strict })).toMatchObject([{ status }]);
 });

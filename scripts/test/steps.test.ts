@@ -11,10 +11,8 @@ import { selectSteps } from './steps.ts';
 const namesOf = async (tiers: Tier[], ...names: string[]) => (await selectSteps(tiers, names)).map(({ name }) => name);
 const steps = await selectSteps(['quick', 'full', 'release'], []);
 
-test('the released step names select one step each', async () => {
-  const released = `svelte types floors layers knip lint node-image image unit build size smoke browser e2e integration
-    lessons conformance`;
-  for (const name of released.split(/\s+/)) expect(await namesOf(['quick'], name), name).toHaveLength(1);
+test('a name selects its step, and an unknown one is an error', async () => {
+  expect(await namesOf(['quick'], 'conformance')).toEqual(['conformance']);
   await expect(namesOf(['quick'], 'unti')).rejects.toThrow('unknown step: unti');
 });
 

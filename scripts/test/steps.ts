@@ -65,9 +65,6 @@ const steps: Step[] = [
   { name: 'size', tiers: ['quick'], command: ['size-limit'], after: ['build'] },
 ];
 
-/** Released names of steps that have since been renamed. */
-const aliases = new Map([['floors', 'layers']]);
-
 /** Every step that has a name, whichever run it is part of. */
 export const allSteps = async (seed?: number): Promise<Step[]> => [
   ...steps,
@@ -76,23 +73,22 @@ export const allSteps = async (seed?: number): Promise<Step[]> => [
 
 /** The named steps and suites of any tier, or all steps of `tiers` if none is named. `seed` samples the release tier. */
 export async function selectSteps(tiers: Tier[], names: string[], seed?: number): Promise<Step[]> {
-  const wanted = names.map((name) => aliases.get(name) ?? name);
   const isRelease = tiers.includes('release');
   // listing them loads the lessons, which the other tiers need not wait for
-  const needsRelease = isRelease || wanted.some((name) => !steps.some((step) => step.name === name));
+  const needsRelease = isRelease || names.some((name) => !steps.some((step) => step.name === name));
   const all = needsRelease ? await allSteps(seed) : steps;
 
   const matches = (step: Step, name: string) => step.name === name || step.suite === name;
-  const unknown = wanted.filter((name) => !all.some((step) => matches(step, name)));
+  const unknown = names.filter((name) => !all.some((step) => matches(step, name)));
   if (unknown.length > 0) {
     const known = new Set([...steps.map(({ name }) => name), ...all.map(({ name, suite }) => suite ?? name)]);
     throw new Error(`unknown step: ${unknown.join(', ')} (known: ${[...known].join(', ')})`);
   }
   const selected = all.filter((step) =>
-    wanted.length === 0
+    names.length === 0
       ? tiers.some((tier) => step.tiers.includes(tier)) && !step.outsideSample
       : // a stored result must come from a build of the same sources
-        wanted.some((name) => matches(step, name)) || (isRelease && step.builds),
+        names.some((name) => matches(step, name)) || (isRelease && step.builds),
   );
   return selected.filter(({ coveredBy }) => !selected.some(({ name }) => name === coveredBy));
 }

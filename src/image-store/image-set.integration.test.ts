@@ -1,4 +1,4 @@
-// Starts the bundled images on a Linux node. Only the quick ones run by default; `npm run test:images` runs all.
+// Starts the bundled images on a Linux node. Only the quick ones run by default; `npm test -- images` runs all.
 
 import { afterAll, beforeAll, expect } from 'vitest';
 import { shard } from '../../scripts/lib/shard.ts';

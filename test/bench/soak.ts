@@ -90,7 +90,7 @@ async function soak(page: BareBrowser): Promise<void> {
   }
 }
 
-const build = { outDir: process.env['DOCS_DIST'] ?? 'dist' };
+const build = { outDir: process.env['E2E_DIST'] ?? 'dist' };
 const server = await preview({ logLevel: 'error', build, preview: { port: 0, host: '127.0.0.1' } });
 const page = await openBareBrowser();
 try {

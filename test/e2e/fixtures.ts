@@ -33,7 +33,7 @@ export const tieredTest = base.extend<{ tier: undefined }>({
   tier: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern
     async ({}, use, info) => {
-      info.skip(info.tags.includes('@release') && !isReleaseTier, 'runs in npm run test:release');
+      info.skip(info.tags.includes('@release') && !isReleaseTier, 'runs in the release tier');
       await use(undefined);
     },
     { auto: true },

@@ -1,5 +1,5 @@
 // Pastes corpus snippets into the real terminal, and tests what needs one: streaming in pipes and loops, continuation
-// lines and the editor's files. `npm run test:corpus` pastes the whole corpus.
+// lines and the editor's files. `npm test -- corpus` pastes the whole corpus.
 
 import type { Page } from '@playwright/test';
 import { readSnippets, type Snippet, snippetFiles, unseen } from '../fixtures/corpus/snippets.ts';

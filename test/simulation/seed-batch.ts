@@ -1,6 +1,6 @@
 import { fullOnly, releaseOnly, sampleSeed, skipIf } from '../../src/lib/testing/skip.ts';
 
-const seedsChosen = Boolean(process.env['DRYDOCK_SEEDS'] || process.env['DRYDOCK_FROM']);
+const seedsChosen = Boolean(process.env['DRYDOCK_SEEDS']);
 
 function reasonToSkip(index: number): string | undefined {
   if (seedsChosen) return undefined;

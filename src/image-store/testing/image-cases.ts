@@ -15,7 +15,7 @@ export interface ImageCase {
   prints: RegExp;
   /** Timeout in seconds. Default 60. */
   within?: number;
-  /** Also in `npm test`, not only in `npm run test:images`. */
+  /** Also in `npm test`, not only in `npm test -- images`. */
   quick?: boolean;
 }
 

@@ -18,10 +18,10 @@ export function skipIf(reason: string | false | undefined) {
 }
 
 /** The reason to skip a test that adds too little to run on every commit. */
-export const releaseOnly = process.env['DRYDOCK_TEST_TIER'] === 'release' ? undefined : 'runs in npm run test:release';
+export const releaseOnly = process.env['DRYDOCK_TEST_TIER'] === 'release' ? undefined : 'runs in the release tier';
 
 /** The seed of a sampled release run. Undefined in the other tiers, and with --exhaustive. */
 export const sampleSeed = process.env['DRYDOCK_TEST_SEED'] ? Number(process.env['DRYDOCK_TEST_SEED']) : undefined;
 
 /** The reason to skip, in a sampled release run, a slow test whose file also has release-only tests. */
-export const fullOnly = sampleSeed === undefined ? undefined : 'runs in npm run test:full';
+export const fullOnly = sampleSeed === undefined ? undefined : 'runs in the full tier';

@@ -1,4 +1,4 @@
-// Runs the guest's common instructions, one after another, in the place of v86's interpreter; `npm run interpreter` compiles it.
+// Runs the guest's common instructions, one after another, in the place of v86's interpreter; scripts/interpreter.mjs compiles it.
 //
 // It has no memory of its own, neither data nor stack: all of it is v86's (processor.h).
 //

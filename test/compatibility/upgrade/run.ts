@@ -1,4 +1,4 @@
-// npm run test:upgrade: opens a browser profile written by a released build with the current one.
+// Opens a browser profile written by a released build with the current one.
 // See docs/contributing/testing.md.
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -115,5 +115,5 @@ for (const release of selected) {
     }
   }
 }
-if (values['no-restore']) tally.skip('restoring the backup', 'runs in npm run test:release');
+if (values['no-restore']) tally.skip('restoring the backup', 'runs in the release tier');
 if (!values['write-only']) process.exitCode = tally.finish();

@@ -1,4 +1,4 @@
-// npm run assignments:mutate -- [ID] [--program=NAME] [--limit=N | --mutants=ID,... | --survivors] [--list]
+// npx tsx test/course/assignments/mutate.ts [ID] [--program=NAME] [--limit=N | --mutants=ID,... | --survivors] [--list]
 //
 // Measures the checkers with mutants of the correct programs. Each mutant must fail the default run, or be explained in
 // ID/survivors.json: { "NAME.ts": { "KEY": "Why the mutant still meets the assignment's text." } }. Without --program,

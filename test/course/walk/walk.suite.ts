@@ -6,7 +6,7 @@
 //   npm run lessons:walk -- probes etcd    the lessons with these ID prefixes, in this order
 //   npm run lessons:walk -- --by=mouse     presses the text's run buttons first, and applies files from the editor
 //   npm run lessons:walk -- --quick        only the in-view check: hollow nodes, "Show me" and no screenshots
-//   WALK_DIST=/tmp/dist WALK_OUT=/tmp/out  the build to open, and the directory for screenshots and logs
+//   E2E_DIST=/tmp/dist WALK_OUT=/tmp/out   the build to open, and the directory for screenshots and logs
 
 import { join } from 'node:path';
 import { expect, type Page, test } from '@playwright/test';

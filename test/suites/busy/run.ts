@@ -1,8 +1,8 @@
 // Does the same work in the page beside 0, 1 and 4 busy loops per core, and compares the outcomes
 // (docs/learning/time.md).
 //
-//   npm run image && npm run build     prerequisite
-//   npx tsx test/suites/busy/run.ts 0 4       only these numbers of loops per core; the first is the reference
+//   npm run image && npm run build        prerequisite
+//   npx tsx test/suites/busy/run.ts 0 4   only these numbers of loops per core; the first is the reference
 //   DRYDOCK_TEST_SEED=N                only one of the lessons, drawn by this seed
 
 import { readFileSync } from 'node:fs';
@@ -31,9 +31,9 @@ const lessons = sample(
 const scenario = parseSnippets(readFileSync(new URL('scenario.txt', import.meta.url), 'utf8'));
 const loads = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [0, 1, 4];
 const tally = new Tally();
-const outDir = process.env.DOCS_DIST ?? 'dist';
+const outDir = process.env.E2E_DIST ?? 'dist';
 requireBuild(outDir);
-const port = Number(process.env.DOCS_PORT ?? 0);
+const port = Number(process.env.E2E_PORT ?? 0);
 const server = await preview({ logLevel: 'error', build: { outDir }, preview: { port, host: '127.0.0.1' } });
 
 const list = <T>(page: Page, path: string): Promise<T[]> =>

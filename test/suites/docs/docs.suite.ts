@@ -1,11 +1,11 @@
-// npm run test:docs: runs examples modelled on the Kubernetes Tasks and Tutorials and checks their output. They run
+// Runs examples modelled on the Kubernetes Tasks and Tutorials and checks their output. They run
 // sequentially in one cluster, in Chromium on Linux nodes. After a failure, the rest get a new cluster.
 //
-//   npm run image && npm run build         prerequisite
-//   npm run test:docs                      all pages
-//   npm run test:docs -- configmap job/    pages whose path contains one of these words
-//   npm run test:docs -- --part=2/6        every sixth page, starting with the second
-//   DOCS_DIST=/tmp/dist                    a build other than dist/
+//   npm run image && npm run build                         prerequisite
+//   npx tsx test/suites/run-suite.ts docs                  all pages
+//   npx tsx test/suites/run-suite.ts docs configmap job/   pages whose path contains one of these words
+//   npx tsx test/suites/run-suite.ts docs --part=2/6       every sixth page, starting with the second
+//   E2E_DIST=/tmp/dist                                     a build other than dist/
 //
 // pages/PATH.txt corresponds to kubernetes.io/docs/PATH/, with the docs' images and commands and our own manifests.
 // follow.ts describes the format, and left-out.md lists the pages that are not covered.

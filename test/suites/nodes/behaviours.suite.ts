@@ -1,8 +1,8 @@
-// npm run test:nodes: the container and network behaviours of the Kubernetes conformance suite, on Linux nodes in
+// The container and network behaviours of the Kubernetes conformance suite, on Linux nodes in
 // Chromium. Each file gets a new cluster.
 //
-//   npm run image && npm run build     prerequisite
-//   npm run test:nodes -- dns          files in behaviours/ whose names contain one of these words (default: all)
+//   npm run image && npm run build                    prerequisite
+//   npx tsx test/suites/run-suite.ts behaviours dns   files in behaviours/ whose names contain one of these words (default: all)
 //
 // Files use the format of test/suites/docs/follow.ts and the functions of kit.sh. A failing snippet does not stop its file.
 // checklist.tsv maps each to its official test.

@@ -1,8 +1,8 @@
-// npm run test:database: three Redis servers in a StatefulSet, each with a PVC, increment counters while pods and nodes
+// Three Redis servers in a StatefulSet, each with a PVC, increment counters while pods and nodes
 // are killed and the page is reloaded. No acknowledged increment may be lost.
 //
 //   npm run image && npm run build                         prerequisite
-//   npm run test:database -- --rounds=12 --seed=1
+//   npx tsx test/suites/run-suite.ts database --rounds=12 --seed=1
 
 import { expect, type Page, test } from '@playwright/test';
 import { wholeOption } from '../../../scripts/lib/whole-option.ts';

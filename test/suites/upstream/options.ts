@@ -1,4 +1,4 @@
-// The command line of `npm run test:upstream`.
+// The command line of run.ts.
 
 import { parseArgs } from 'node:util';
 import { parsePart } from '../../../scripts/lib/shard.ts';
@@ -6,7 +6,7 @@ import { wholeOption } from '../../../scripts/lib/whole-option.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 
 const usage =
-  'Usage: npm run test:upstream -- [--docker] [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]';
+  'Usage: npx tsx test/suites/upstream/run.ts [--docker] [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]';
 
 /** Exits after printing the usage, on request or for a bad flag. */
 export function readOptions(args: string[]) {

@@ -44,7 +44,7 @@ test.each([
 
 const hasNft = spawnSync('unshare', ['--net', 'nft', 'list', 'ruleset']).status === 0;
 
-skipIf(!hasNft && 'test:docker: needs nft and root').describe(
+skipIf(!hasNft && 'Docker tests: needs nft and root').describe(
   'in the kernel',
   { timeout: 60_000 + numRuns * 5000 },
   () => {

@@ -13,13 +13,13 @@ import { chosenEngine, prepareEngine } from './engine-kinds.ts';
 /** The reason to skip, or undefined if an engine can be started. */
 export const noEngine: string | undefined =
   process.env['DRYDOCK_TEST_DOCKER'] === '0'
-    ? 'test:docker: not part of this tier'
+    ? 'Docker tests: not part of this tier'
     : process.platform !== 'linux' || process.getuid?.() !== 0
-      ? 'test:docker: needs root on Linux'
+      ? 'Docker tests: needs root on Linux'
       : !existsSync('/usr/sbin/dockerd')
-        ? 'test:docker: docker.io is not installed'
+        ? 'Docker tests: docker.io is not installed'
         : !existsSync('/bin/busybox')
-          ? 'test:docker: busybox-static is not installed'
+          ? 'Docker tests: busybox-static is not installed'
           : undefined;
 
 // A machine without an init system may have no cgroups mounted. Uses v2 if the memory controller is not bound to v1.

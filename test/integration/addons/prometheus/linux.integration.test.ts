@@ -1,5 +1,5 @@
 // Checks the add-on with the real Prometheus on Linux nodes: its targets, its rules, and edits that it rejects.
-// Each test continues from the previous one. `npm run test:prometheus` runs this file.
+// Each test continues from the previous one. `npm test -- prometheus` runs this file.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checks } from '../../../../lessons/metrics-and-alerts/checks.ts';
