@@ -169,9 +169,9 @@ test('a failure at any stage leaves the previous site as it was', async () => {
     expect(contents()).toEqual(before);
   };
   edit('course.yaml', '# charts', 'charts');
-  await fails(publish(), 'course.yaml:19: charts/shop does not exist');
+  await fails(publish(), 'course.yaml:17: charts/shop does not exist');
   writeFiles(course, { 'charts/shop/Chart.yaml': 'name: shop' });
-  await fails(publish(), 'course.yaml:19: charts/shop: validation: chart.metadata.version is required');
+  await fails(publish(), 'course.yaml:17: charts/shop: validation: chart.metadata.version is required');
   writeFiles(course, { 'charts/shop/Chart.yaml': chart });
   truncateSync(join(site, 'assets/page.js'), maxFileBytes + 1);
   await fails(publish(), 'assets/page.js has 25.1 MiB');
