@@ -19,8 +19,8 @@ const startup = [
   /\/addons\/(coredns|kube-proxy)\//,
 ];
 
-/** Stays a file of its own, which its licence lets users replace, and which offline.mjs leaves out of the first visit. */
-const openPgp = /\/node_modules\/openpgp\//;
+/** Files of their own, which offline.mjs leaves out of the first visit. OpenPGP.js's licence lets users replace it. */
+const separatePackage = /\/node_modules\/(?<name>openpgp|jschardet)\//;
 
 /** The full page never loads these: a figure, and the host that runs `whatif` without workers. */
 const inThreadEntry = /\/(ui\/figure\/main|whatif\/local-host)\.ts$/;
@@ -52,10 +52,13 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
       const initial = closure(roots, importsOf);
       const shared = `${bundle === 'page' ? 'index' : stem(roots[0] ?? '')}-shared`;
       for (const id of closure(targets, importsOf)) if (initial.has(id)) groups.set(id, shared);
-      for (const { id } of all) if (openPgp.test(id)) groups.set(id, 'openpgp');
+      for (const { id } of all) {
+        const name = separatePackage.exec(id)?.groups?.['name'];
+        if (name) groups.set(id, name);
+      }
 
       const lazy = all
-        .filter(({ id }) => !initial.has(id) && !openPgp.test(id))
+        .filter(({ id }) => !initial.has(id) && !separatePackage.test(id))
         .map(({ id, code, importedIds }) => ({
           id,
           size: code?.length ?? 0,

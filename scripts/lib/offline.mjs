@@ -8,8 +8,8 @@ import { root } from './run.mjs';
 /** Of public/, what the page needs for itself. */
 const besides = ['icon.svg', 'icon-maskable.svg', 'manifest.webmanifest'];
 
-/** The simulator of the programming assignments and apt-get's signature check, which are cached when first used. */
-const isOnDemand = (/** @type {string} */ name) => /^assets\/(assignment-|openpgp-)/.test(name);
+/** The assignments' simulator, apt-get's signature check and the encoding detector, which are cached when first used. */
+const isOnDemand = (/** @type {string} */ name) => /^assets\/(assignment|openpgp|jschardet)-/.test(name);
 
 /** @returns {import('vite').Plugin} */
 export function offline() {

@@ -4,7 +4,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { loadModule } from '../env/load-module.ts';
 import { asJson } from '../kubectl/object.ts';
 import { bodyOf, hexOf } from '../lib/encoding/bytes.ts';
-import { decodeText } from '../lib/encoding/text.ts';
+import { decodeText } from '../lib/encoding/unicode.ts';
 import { toYaml } from '../lib/encoding/yaml.ts';
 import { messageOf } from '../lib/errors.ts';
 import { DownloadError } from '../lib/http/download-error.ts';
@@ -51,7 +51,7 @@ export async function download(io: HelmIo, url: string): Promise<Uint8Array> {
 }
 
 export async function readRepositories(io: HelmIo): Promise<Repository[]> {
-  const { text } = decodeText((await readFile(io, io.repositoryConfig)) ?? new Uint8Array());
+  const text = decodeText((await readFile(io, io.repositoryConfig)) ?? new Uint8Array());
   const added = readMapping<{ repositories?: Repository[] }>(text, io.repositoryConfig).repositories ?? [];
   if (!io.courseCharts || added.some(({ name }) => name === 'course')) return added;
   return [{ name: 'course', url: io.courseCharts.url, isBuiltIn: true }, ...added];
@@ -101,7 +101,7 @@ function splitIndex(text: string): Index | undefined {
 }
 
 export function parseIndex(bytes: Uint8Array): Index {
-  const { text } = decodeText(bytes);
+  const text = decodeText(bytes);
   const split = splitIndex(text);
   if (split) return split;
   const parsed: { apiVersion?: string; entries?: Record<string, (IndexEntry | null)[] | null> } =

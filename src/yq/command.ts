@@ -1,6 +1,6 @@
 // Runs yq, with the syntax of github.com/mikefarah/yq v4. Expressions are compiled to jq.
 
-import { decodeText } from '../lib/encoding/text.ts';
+import { requireUnicode } from '../lib/encoding/unicode.ts';
 import { messageOf } from '../lib/errors.ts';
 import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { manualUrl } from '../lib/manual.ts';
@@ -32,10 +32,7 @@ const loadCall = /\bload\w*\(\s*"([^"]+)"\s*\)/g;
 async function readText(name: string, io: YqIo): Promise<string> {
   const bytes = await io.read(name);
   if (!bytes) throw new Error(`open ${name}: no such file or directory`);
-  const { text, encoding } = decodeText(bytes);
-  if (encoding === 'windows-1252') io.stderr(`warning: ${name} is not UTF-8, and was read as ${encoding}.\n`);
-  // load_str keeps carriage returns.
-  return encoding === 'utf-8' ? new TextDecoder().decode(bytes) : text;
+  return requireUnicode(bytes, `bad file '${name}'`);
 }
 
 /** Parses [COMMAND] [EXPRESSION] [FILE...]. */

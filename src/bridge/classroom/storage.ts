@@ -6,7 +6,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { writePrivateFile } from '../files/private-file.ts';
@@ -27,7 +27,7 @@ const namesIn = (directory: string) => (existsSync(directory) ? readdirSync(dire
 
 function readFields(file: string): Record<string, unknown> {
   try {
-    const content = JSON.parse(decodeText(readFileSync(file)).text);
+    const content = JSON.parse(decodeText(readFileSync(file)));
     return isObject(content) ? content : {};
   } catch {
     return {};

@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText } from '../../lib/encoding/unicode.ts';
 import { messageOf, withErrorContext } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { readExecConfig } from './exec-config.ts';
@@ -61,7 +61,7 @@ function referencedEntry(
 function read(file: string): Fields {
   let config: unknown;
   try {
-    config = parseYamlValue(decodeText(readFileSync(file)).text);
+    config = parseYamlValue(decodeText(readFileSync(file)));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw new Error('there is no such file');

@@ -7,7 +7,7 @@ import { imageMapOf } from '../../lessons/courses/images.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { referencesOf } from '../../lessons/format/references.ts';
 import { linkedFile } from '../../lessons/render/handout-links.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText, isBinary } from '../../lib/encoding/unicode.ts';
 import { attempt } from '../../lib/errors.ts';
 import type { ValidCourse } from '../course/site.ts';
 import { builtImages, type ImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
@@ -60,8 +60,7 @@ function* unknownImages(texts: Texts, source: ValidCourse, originOf: ImageOrigin
 export function starterFileWarnings(source: ValidCourse, originOf: ImageOrigin): LessonWarning[] {
   const texts = new Map<string, string>();
   for (const [name, bytes] of source.starterFiles) {
-    const { text, binary } = decodeText(bytes);
-    if (!binary) texts.set(name, text);
+    if (!isBinary(bytes)) texts.set(name, decodeText(bytes));
   }
   return [...brokenLinks(texts, [...source.starterFiles.keys()]), ...unknownImages(texts, source, originOf)];
 }

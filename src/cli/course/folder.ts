@@ -1,9 +1,8 @@
 // Reads a course folder. No path or symbolic link may lead outside it. On every system, paths match as they do on
 // Windows and macOS: with either slash, in any case and in any Unicode normalization form.
 
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
-import { type DecodedText, decodeText } from '../../lib/encoding/text.ts';
 
 /** Whether `path` is `folder` or is below it. Both must be real paths. */
 export function isInside(folder: string, path: string): boolean {
@@ -87,5 +86,3 @@ export function listFiles(folder: string, path: string, skip = isUnpublished): M
   visit(top, '', [top]);
   return files;
 }
-
-export const readText = (file: string): DecodedText => decodeText(readFileSync(file));

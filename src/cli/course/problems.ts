@@ -1,10 +1,14 @@
 // Collects the errors and warnings of a course, as "file:line: problem".
 
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
+import { decodeCodePage } from '../../lib/encoding/code-pages.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { isClutter, isUnpublished, readText } from './folder.ts';
+import { isClutter, isUnpublished } from './folder.ts';
 
 const controlExceptNewline = /(?!\n)\p{Cc}/gu;
 
@@ -64,9 +68,12 @@ export class Problems {
 
   /** Undefined for a binary file. Warns if the encoding is a guess. */
   readText(name: string, file: string): string | undefined {
-    const { text, encoding, binary } = readText(file);
-    if (binary) return undefined;
-    if (encoding === 'windows-1252') this.warn(name, 'not Unicode, so it was read as Windows-1252: save it as UTF-8');
-    return text;
+    const bytes = readFileSync(file);
+    if (isBinary(bytes)) return undefined;
+    const text = decodeUnicode(bytes);
+    if (text !== undefined) return plainLines(text);
+    const guess = decodeCodePage(bytes);
+    if (guess) this.warn(name, `not Unicode, so it was read as ${guess.codePage}: save it as UTF-8`);
+    return guess?.text;
   }
 }

@@ -5,7 +5,8 @@ import { basename, join } from 'node:path';
 import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../lessons/courses/format.ts';
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { checkReferences } from '../../lessons/courses/references.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
 import type { ManifestFile } from '../../manifests/manifest.ts';
 import { builtSite } from '../built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
@@ -57,9 +58,9 @@ function findCourseFile(directory: string): string {
 function readStarterFile(name: string, file: string): Uint8Array {
   checkSize(name, { file });
   const bytes = readFileSync(file);
-  const { text, encoding, binary } = decodeText(bytes);
-  const keepsBytes = binary || encoding === 'windows-1252' || text.startsWith('%PDF');
-  return keepsBytes ? bytes : Buffer.from(text);
+  const text = decodeUnicode(bytes);
+  const keepsBytes = text === undefined || isBinary(bytes) || text.startsWith('%PDF');
+  return keepsBytes ? bytes : Buffer.from(plainLines(text));
 }
 
 function readContents(result: CourseFolder, course: Course, problems: Problems): void {

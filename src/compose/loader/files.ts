@@ -1,6 +1,6 @@
 // Reads the files of a project, each only once.
 
-import { decodeText } from '../../lib/encoding/text.ts';
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
 import type { Read } from './default-files.ts';
 import { maxExpandedSize, type Reporter } from './reporter.ts';
 import { errorIn } from './rules.ts';
@@ -29,7 +29,7 @@ export class ProjectFiles {
     if (content.length > maxExpandedSize) throw errorIn(at, `the file is larger than ${maxExpandedSize / 1e6} MB`);
     if (typeof content === 'string') return content.replace(/^\ufeff/, '');
 
-    const { encoding } = decodeText(content);
+    const encoding = getBOMEncoding(content) ?? 'utf-8';
     if (encoding !== 'utf-8') {
       this.reporter.warn(`${file} is read as ${encoding}. Save it as UTF-8, or Docker Compose may refuse it`, at);
     }

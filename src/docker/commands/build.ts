@@ -9,7 +9,7 @@ import { checkContextSize, directoryEntry, type Entry, fileEntry, packEntries } 
 import { baseName, ignoreMatcher } from '../../image-store/patterns.ts';
 import type { ArchiveFormat } from '../../image-store/save-archive.ts';
 import { collect, concat, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText, isBinary } from '../../lib/encoding/unicode.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from '../client.ts';
 import { rememberDockerfile } from '../dockerfiles.ts';
@@ -17,11 +17,13 @@ import { readLogins } from './logins.ts';
 import { checkPlatform, platformFlag } from './platform.ts';
 import { pushImages } from './transfer.ts';
 
+const sourceOf = (path: string, bytes: Uint8Array) => ({ path, text: decodeText(bytes), binary: isBinary(bytes) });
+
 /** The first of these files that exists. */
 async function readFirst({ io }: Context, paths: string[]) {
   for (const path of paths) {
     const content = await io.files.read(path);
-    if (content !== undefined) return { path, ...decodeText(toBytes(content)) };
+    if (content !== undefined) return sourceOf(path, toBytes(content));
   }
   return undefined;
 }
@@ -162,7 +164,7 @@ function parseOutput(value: string): {
 
 async function readStdin({ io }: Context) {
   const bytes = io.stdin ? await collect(io.stdin) : new Uint8Array();
-  return { path: '', ...decodeText(bytes) };
+  return sourceOf('', bytes);
 }
 
 /** Reads the Dockerfile and the build context. For "-", the former is standard input and the latter is empty. */

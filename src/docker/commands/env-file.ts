@@ -1,7 +1,8 @@
 // Reads the files of --env-file. Unlike in Compose or a shell, quotes, "$" and "#" are ordinary characters in a value.
 
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
 import { envLines } from '../../lib/encoding/env-lines.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText, decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { type Context, readFile } from '../client.ts';
 
 /** Docker's limit. */
@@ -28,7 +29,8 @@ function checkLineLengths(bytes: Uint8Array, warn: Warn): void {
 
 /** Decodes the file, with a warning if Docker would decode it differently. */
 function textOf(bytes: Uint8Array, warn: Warn): string {
-  const { text, encoding } = decodeText(bytes);
+  const text = decodeText(bytes);
+  const encoding = decodeUnicode(bytes) === undefined ? 'a code page' : (getBOMEncoding(bytes) ?? 'utf-8');
   if (encoding !== 'utf-8') {
     warn(`Docker refuses this file: save it as UTF-8, not ${encoding}`);
     return text;

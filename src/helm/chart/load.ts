@@ -1,6 +1,6 @@
 // Loads a chart and its subcharts from a directory or an archive.
 
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeText } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { matchesGlob } from '../../lib/glob.ts';
 import { type Dict, sortedEntries } from '../../lib/go-template/value.ts';
@@ -24,7 +24,7 @@ const reservedPath = /^(templates|charts)\/|^(Chart\.(yaml|lock)|values\.(yaml|s
 const subchartPath = /^charts\/(?<name>[^_./][^/]*)(?:\/(?<inner>.+))?$/;
 
 /** Empty if the file does not exist. */
-export const textIn = (files: Files, path: string): string => decodeText(files.get(path) ?? new Uint8Array()).text;
+export const textIn = (files: Files, path: string): string => decodeText(files.get(path) ?? new Uint8Array());
 
 export const templatesOf = ({ files }: Chart) => [...files].filter(([path]) => path.startsWith('templates/'));
 
@@ -95,7 +95,7 @@ export async function loadPath(io: HelmIo, path: string): Promise<Chart> {
   }
   if (!names.includes('Chart.yaml')) throw new Error('Chart.yaml file is missing');
   const read = async (name: string) => (await readFile(io, `${path}/${name}`)) ?? new Uint8Array();
-  const lines = decodeText(await read('.helmignore')).text.split('\n');
+  const lines = decodeText(await read('.helmignore')).split('\n');
   const chartRules = lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
   const hiddenTemplates = 'templates/.?*';
   const rules = [hiddenTemplates, ...chartRules];

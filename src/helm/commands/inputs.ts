@@ -1,7 +1,9 @@
 // Reads the chart and the values that a command line names.
 
-import { readText } from '../../kubectl/resource/files.ts';
-import { decodeText, plainLines } from '../../lib/encoding/text.ts';
+import { readContent } from '../../kubectl/resource/files.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { decodeText, requireUnicode } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Dict, fromJson } from '../../lib/go-template/value.ts';
 import { type Chart, loadArchive, loadPath } from '../chart/load.ts';
@@ -54,6 +56,7 @@ export function requireDependencies(chart: Chart): Chart {
 
 export async function installableChart(context: Context, reference: string): Promise<Chart> {
   const chart = await locateChart(context, reference);
+  requireUnicode(chart.files.get('values.yaml') ?? new Uint8Array(), 'cannot load values.yaml');
   if (chart.metadata.type === 'library') throw new Error('library charts are not installable');
   if (chart.metadata.deprecated) context.io.stderr('WARNING: This chart is deprecated\n');
   if (missingDependencies(chart).length === 0 || !context.flags.bool('dependency-update'))
@@ -64,15 +67,18 @@ export async function installableChart(context: Context, reference: string): Pro
 
 export async function givenValues({ io, flags }: Context): Promise<Dict> {
   const read = async (name: string) =>
-    name.includes('://') ? decodeText(await download(io, name)).text : readText(io, name);
+    name.includes('://') ? download(io, name) : toBytes(await readContent(io, name));
   let values: Dict = new Map();
-  for (const file of flags.list('values'))
-    values = mergeMaps(values, readValues(plainLines(await read(file)), `failed to parse ${file}`));
+  for (const file of flags.list('values')) {
+    const prefix = `failed to parse ${file}`;
+    const text = plainLines(requireUnicode(await read(file), prefix));
+    values = mergeMaps(values, readValues(text, prefix));
+  }
   for (const flag of ['set-json', 'set', 'set-string', 'set-file', 'set-literal'] as const) {
     for (const text of flags.list(flag)) {
       try {
         if (flag === 'set-json' && /^\s*\{/.test(text)) values = mergeMaps(values, fromJson(JSON.parse(text)) as Dict);
-        else await setValues(values, flag, text, read);
+        else await setValues(values, flag, text, async (file) => decodeText(await read(file)));
       } catch (error) {
         throw new Error(`failed parsing --${flag} data: ${messageOf(error)}`);
       }

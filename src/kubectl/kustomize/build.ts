@@ -3,7 +3,8 @@
 // Invariant: hashes, name references and vars are resolved once, after the outermost overlay.
 
 import { CliError } from '../../command/errors.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { requireUnicode } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
@@ -44,8 +45,10 @@ const emptyAccumulator = (): Accumulator => ({ items: [], vars: [], fields: defa
 async function addResource(into: Accumulator, layer: Layer, name: string): Promise<void> {
   try {
     const content = await layer.loader.find(name);
-    if (content) into.items.push(...readResources(decodeText(content).text, name).map((object) => itemOf(object)));
-    else {
+    if (content) {
+      const text = plainLines(requireUnicode(content, name));
+      into.items.push(...readResources(text, name).map((object) => itemOf(object)));
+    } else {
       const base = emptyAccumulator();
       await addDirectory(base, layer, name, 'Kustomization');
       into.items.push(...base.items);

@@ -5,7 +5,8 @@
 import { joinPath } from '../../files/path.ts';
 import { BufferLimit, readLimited } from '../../lib/buffer-limit.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { plainLines } from '../../lib/encoding/text.ts';
+import { requireUnicode } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { gitHubRateLimit, parseGitHubRemote, rawContentUrl } from '../../lib/http/github.ts';
 import type { KubectlIo } from '../io.ts';
@@ -99,7 +100,7 @@ export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
         if (!content) throw new Error(notFoundMessage(name));
         return content;
       },
-      text: async (name) => decodeText(await loader.bytes(name)).text,
+      text: async (name) => plainLines(requireUnicode(await loader.bytes(name), name)),
       list: async (name) => (base ? undefined : io.files.list(locate(name))),
       async enter(name) {
         if (await loader.list(name)) return open(joinPath(folder, name));

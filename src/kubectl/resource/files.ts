@@ -4,7 +4,8 @@ import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { readLimited } from '../../lib/buffer-limit.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { toBytes } from '../../lib/encoding/bytes.ts';
+import { decodeText } from '../../lib/encoding/unicode.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import { joinErrors, messageOf } from '../../lib/errors.ts';
 import type { KubectlIo } from '../io.ts';
@@ -27,12 +28,7 @@ export interface FileObject {
   source: string;
 }
 
-const decode = (content: string | Uint8Array): string =>
-  typeof content === 'string' ? content : decodeText(content).text;
-
-async function readStdin(io: KubectlIo): Promise<string> {
-  return new TextDecoder().decode(await readLimited(io.stdin));
-}
+const decode = (content: string | Uint8Array): string => (typeof content === 'string' ? content : decodeText(content));
 
 /** Makes standard input readable as the file /dev/stdin. */
 export const withStdinFile = (io: KubectlIo): KubectlIo => ({
@@ -40,12 +36,17 @@ export const withStdinFile = (io: KubectlIo): KubectlIo => ({
   files: { ...io.files, read: (name) => (name === '/dev/stdin' ? readLimited(io.stdin) : io.files.read(name)) },
 });
 
-/** The text of a file, or of stdin for "-". */
-export async function readText(io: KubectlIo, name: string): Promise<string> {
-  if (name === '-') return await readStdin(io);
+/** The content of a file, or of stdin for "-". */
+export async function readContent(io: KubectlIo, name: string): Promise<string | Uint8Array> {
+  if (name === '-') return await readLimited(io.stdin);
   const content = await io.files.read(name.replace(/^\.\//, ''));
   if (content === undefined) throw new CliError(`open ${name}: no such file or directory`);
-  return decode(content);
+  return content;
+}
+
+export async function readText(io: KubectlIo, name: string): Promise<string> {
+  const content = await readContent(io, name);
+  return name === '-' ? new TextDecoder().decode(toBytes(content)) : decode(content);
 }
 
 export interface SourceText {

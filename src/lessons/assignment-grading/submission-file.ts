@@ -1,7 +1,7 @@
 // Programs and submission files (docs/contributing/storage-formats.md).
 // They hold no results, and are read as untrusted input.
 
-import { type DecodedText, decodeText } from '../../lib/encoding/text.ts';
+import { decodeText, decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { printable } from './outcome.ts';
 
@@ -29,9 +29,9 @@ export function writeSubmission({ name, studentId, sources }: SubmissionFile, sa
   return text;
 }
 
-async function readText(file: FileContent): Promise<DecodedText> {
+async function readBytes(file: FileContent): Promise<Uint8Array> {
   if (file.size > maxBytes) throw new Error(`The file is ${tooLarge}.`);
-  return decodeText(new Uint8Array(await file.arrayBuffer()));
+  return new Uint8Array(await file.arrayBuffer());
 }
 
 /** Notepad and some upload forms append ".txt". */
@@ -39,10 +39,11 @@ export const isProgramName = (name: string): boolean => /\.m?ts(\.txt)?$/i.test(
 
 /** Rejects with the reason if it cannot be a program. */
 export async function readProgram(file: FileContent): Promise<string> {
-  const { text, binary, encoding } = await readText(file);
+  const bytes = await readBytes(file);
+  const text = decodeText(bytes);
   if (text.trim() === '') throw new Error('The file is empty.');
-  // A program may have a control character in a string, so `binary` counts only if the file is also invalid Unicode.
-  if (text.includes('\0') || (binary && encoding === 'windows-1252'))
+  // A program may have a control character in a string, so `isBinary` counts only if the file is also invalid Unicode.
+  if (text.includes('\0') || (isBinary(bytes) && decodeUnicode(bytes) === undefined))
     throw new Error('The file is damaged: it is not text.');
   return text;
 }
@@ -50,10 +51,11 @@ export async function readProgram(file: FileContent): Promise<string> {
 /** Rejects with the reason if it is not a submission. */
 export async function readSubmission(name: string, file: FileContent): Promise<SubmissionFile> {
   if (/\.(zip|tar|t?gz|7z|rar)$/i.test(name)) throw new Error('The file is an archive. Unpack it first.');
-  const { text: json } = await readText(file);
+  const json = decodeUnicode(await readBytes(file));
+  if (json === undefined && /\.json$/i.test(name)) throw new Error('The file is not UTF-8. Save it as UTF-8.');
   let content: unknown;
   try {
-    content = JSON.parse(json);
+    content = JSON.parse(json ?? '');
   } catch {
     const problem = /\.json$/i.test(name) ? 'not valid JSON' : 'neither a .ts file nor a submission';
     throw new Error(`The file is ${problem}.`);

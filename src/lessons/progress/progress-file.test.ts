@@ -2,13 +2,7 @@ import { expect, test } from 'vitest';
 import { version } from '../../lib/version.ts';
 import { type LessonSummary, readProgress } from '../render/view.ts';
 import { progressCsv } from './gradebook.ts';
-import {
-  newestOf,
-  readStudent,
-  readStudentFile,
-  withDistinctNames,
-  writeProgress,
-} from './progress-file.ts';
+import { newestOf, readStudent, readStudentFile, withDistinctNames, writeProgress } from './progress-file.ts';
 
 const lesson = (id: string, title: string, tasks: string[][]): LessonSummary => ({
   id,
@@ -98,10 +92,11 @@ test('files without a student ID are matched by when their lessons were begun', 
   expect(rows(file(1, 0), file(1, 0), file(2, 0))).toHaveLength(2);
 });
 
-test('a file that was saved again in another encoding is the same file', () => {
+test('a file that was saved again with a byte order mark is the same file', () => {
   const text = file(1, 5, 'b', 'Zoë');
   const marked = `\ufeff${text}`;
-  expect(rows(Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(text, 'latin1'))).toEqual(['Zoë 1']);
+  expect(rows(Buffer.from(marked), Buffer.from(marked, 'utf16le'))).toEqual(['Zoë 1']);
+  expect(() => rows(Buffer.from(text, 'latin1'))).toThrow('not UTF-8');
 });
 
 test.each(['A;=1+1;', 'A\t=1+1', 'A\n@SUM(1)', 'A; +1', 'A;"=1"', 'A,-1', ' =1', ';;=1;=2'])(

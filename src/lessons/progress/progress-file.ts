@@ -1,7 +1,7 @@
 // Progress files, which students hand in. They are untrusted: only well-typed values of known lessons are read.
 
 import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
-import { decodeText } from '../../lib/encoding/text.ts';
+import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { type ExtraTime, extraTimeLabel, readExtraTime } from '../exams/extra-time.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
@@ -199,9 +199,11 @@ function describeExam({ title, score, extraTime }: TitledExamScore): string {
 
 /** Reads a student's file. Throws if it is not a progress file. */
 export function readStudent(file: string | Uint8Array, lessons: readonly LessonSummary[]): Student {
+  const json = typeof file === 'string' ? file : decodeUnicode(file);
+  if (json === undefined) throw new Error('is not a progress file: it is not UTF-8');
   let content: unknown;
   try {
-    content = JSON.parse(typeof file === 'string' ? file : decodeText(file).text);
+    content = JSON.parse(json);
   } catch {
     throw new Error('is not a progress file: it is not valid JSON');
   }

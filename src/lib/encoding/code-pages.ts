@@ -1,53 +1,29 @@
-// Decodes legacy code pages. The bytes do not identify the code page, so it is inferred from the user's languages, as
-// browsers do.
+// Decodes what Excel and Notepad save in the system's code page. The detector is 700 kB, so import this file lazily.
 
-import { attempt } from '../errors.ts';
+import { TextDecoder } from '@exodus/bytes/encoding-browser.js';
+import { detect } from 'jschardet';
+import { plainLines } from './text.ts';
 
-const byLanguage: readonly (readonly [languages: RegExp, encoding: string])[] = [
-  [/^ja/, 'shift_jis'],
-  [/^ko/, 'euc-kr'],
-  [/^zh-(TW|HK|MO|Hant)/i, 'big5'],
-  [/^zh/, 'gb18030'],
-  [/^(ru|uk|be|bg|mk|sr|kk|ky|mn)/, 'windows-1251'],
-  [/^(pl|cs|sk|hu|sl|hr|bs|ro|sq)/, 'windows-1250'],
-  [/^el/, 'windows-1253'],
-  [/^(tr|az)/, 'windows-1254'],
-  [/^(he|iw)/, 'windows-1255'],
-  [/^(ar|fa|ur)/, 'windows-1256'],
-  [/^(et|lv|lt)/, 'windows-1257'],
-  [/^th/, 'windows-874'],
-  [/^vi/, 'windows-1258'],
+export interface DecodedText {
+  /** With "\n" line endings. */
+  text: string;
+  /** Set if the file is not Unicode. It is a guess, which can be wrong for a few words, so tell the user. */
+  codePage?: string;
+}
+
+/** Without this limit to Windows' code pages, the detector takes short lists of names for DOS or Mac ones. */
+const detectEncodings = [
+  ...['cp1250', 'cp1251', 'cp1252', 'cp1253', 'cp1254', 'cp1255', 'cp1256', 'cp1257', 'cp1258'],
+  ...['cp874', 'cp932', 'cp949', 'gb18030', 'big5'],
 ];
 
-function decode(bytes: Uint8Array, encoding: string): string | undefined {
-  return attempt(() => new TextDecoder(encoding, { fatal: true }).decode(bytes));
-}
+/** The Encoding Standard's labels, where the detector's names differ. */
+const labels: Record<string, string> = { CP874: 'windows-874', CP932: 'shift_jis', CP949: 'euc-kr' };
 
-const nonAsciiCharacter = /[^\x00-\x7f]/g;
-const kanaCharacter = /[\u3041-\u30ff]/g;
-const minKana = 2;
-
-/** Detects Japanese regardless of the user's language: other code pages do not produce kana by chance. */
-function decodeJapanese(bytes: Uint8Array): { text: string; encoding: string } | undefined {
-  for (const encoding of ['shift_jis', 'euc-jp']) {
-    const text = decode(bytes, encoding);
-    const nonAscii = text?.match(nonAsciiCharacter)?.length ?? 0;
-    const kana = text?.match(kanaCharacter)?.length ?? 0;
-    const isOverOneFifthKana = kana > nonAscii / 5;
-    if (text !== undefined && kana >= minKana && isOverOneFifthKana) return { text, encoding };
-  }
-  return undefined;
-}
-
-/** Decodes non-Unicode bytes, and returns the inferred encoding. */
-export function readCodePage(bytes: Uint8Array, languages: readonly string[]): { text: string; encoding: string } {
-  const found = decodeJapanese(bytes);
-  if (found) return found;
-  for (const language of languages) {
-    const encoding = byLanguage.find(([pattern]) => pattern.test(language))?.[1];
-    if (!encoding) continue;
-    const text = decode(bytes, encoding);
-    if (text) return { text, encoding };
-  }
-  return { text: new TextDecoder('windows-1252').decode(bytes), encoding: 'windows-1252' };
+/** Undefined if the file is not text. */
+export function decodeCodePage(bytes: Uint8Array): DecodedText | undefined {
+  const { encoding } = detect(bytes, { detectEncodings });
+  if (!encoding) return undefined;
+  const decoder = new TextDecoder(labels[encoding] ?? encoding);
+  return { text: plainLines(decoder.decode(bytes)), codePage: decoder.encoding };
 }

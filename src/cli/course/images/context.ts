@@ -4,7 +4,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../image-store/file-tree.ts';
 import { ignoreMatcher } from '../../../image-store/patterns.ts';
-import { findInside, isInside, normalizePath, readText, resolveInside } from '../folder.ts';
+import { decodeText } from '../../../lib/encoding/unicode.ts';
+import { findInside, isInside, normalizePath, resolveInside } from '../folder.ts';
 
 export interface BuildContext {
   dockerfile: string;
@@ -67,7 +68,7 @@ function readEntries(folder: string, path: string, ignoreLines: string[]): Entry
 /** Also returns the names of the Dockerfile and its ignore file, for messages. */
 export function readContext(folder: string, path: string): BuildContext & { filename: string; ignoreFile: string } {
   const firstOf = (...names: string[]) => names.find((name) => findInside(folder, `${path}/${name}`));
-  const read = (name: string) => readText(resolveInside(folder, `${path}/${name}`)).text;
+  const read = (name: string) => decodeText(readFileSync(resolveInside(folder, `${path}/${name}`)));
   const filename = firstOf('Dockerfile', 'Containerfile');
   if (!filename) throw new Error(`there is no Dockerfile in ${path}`);
   const ignoreFile = firstOf('Dockerfile.dockerignore', '.dockerignore', '.containerignore');

@@ -1,7 +1,7 @@
 // Reads a list of students: a roster or gradebook that an LMS exported, or cells pasted from a spreadsheet.
 
 import Papa from 'papaparse';
-import { decodeText } from '../../../lib/encoding/text.ts';
+import { decodeDocument } from '../../../lib/encoding/document.ts';
 
 export interface Roster {
   /** A label for each column. */
@@ -97,9 +97,12 @@ export function parseRoster(text: string): Roster {
 
 export async function readRoster(file: Blob): Promise<Roster> {
   if (file.size > maxBytes) throw new Error(`It is larger than ${maxBytes / 1_000_000} MB.`);
-  const { text, binary, encoding } = decodeText(new Uint8Array(await file.arrayBuffer()));
-  if (binary) throw new Error('It is not a text file. Export or save it as CSV.');
-  const warning = encoding === 'windows-1252' ? 'The file is not UTF-8. Check the names that have accents.' : '';
+  const decoded = await decodeDocument(new Uint8Array(await file.arrayBuffer()));
+  if (!decoded) throw new Error('It is not a text file. Export or save it as CSV.');
+  const { text, codePage } = decoded;
+  const warning = codePage
+    ? `The file is not UTF-8, and was read as ${codePage}. If names look wrong, save it as CSV UTF-8.`
+    : '';
   return { ...parseRoster(text), warning };
 }
 

@@ -9,7 +9,8 @@ import type { KubectlIo } from '../../../kubectl/io.ts';
 import { findKustomization } from '../../../kubectl/kustomize/kustomization.ts';
 import { expandGlob } from '../../../kubectl/resource/glob.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { decodeText } from '../../../lib/encoding/text.ts';
+import { plainLines } from '../../../lib/encoding/text.ts';
+import { requireUnicode } from '../../../lib/encoding/unicode.ts';
 import { matchesGlob } from '../../../lib/glob.ts';
 
 type Change = (document: Document, args: string[], io: KubectlIo) => void | Promise<void>;
@@ -20,7 +21,7 @@ const yamlOptions = { version: '1.1' } as const;
 
 async function read({ files }: KubectlIo, path: string): Promise<Document[]> {
   const bytes = toBytes((await files.read(path)) ?? '');
-  return parseAllDocuments(decodeText(bytes).text, yamlOptions);
+  return parseAllDocuments(plainLines(requireUnicode(bytes, path)), yamlOptions);
 }
 
 async function save({ files }: KubectlIo, path: string, document: Document): Promise<number> {

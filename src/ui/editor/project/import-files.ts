@@ -1,8 +1,9 @@
 // Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
 
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
 import { pathOf } from '../../../files/path.ts';
 import { formatMegabytes, sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { decodeText, plainLines } from '../../../lib/encoding/text.ts';
+import { decodeDocument } from '../../../lib/encoding/document.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { isFile, type LocalFile, maxImportedFiles, skipped } from '../../common/local-files.ts';
 import { maxEditableBytes, numberedName } from '../../state/files/editor-file.ts';
@@ -15,18 +16,18 @@ const maxSentencesInNotice = 3;
 async function contentOf({ name, file }: LocalFile, notices: string[]): Promise<Uint8Array> {
   const bytes = new Uint8Array(await file.arrayBuffer());
   if (bytes.length > maxEditableBytes) return bytes;
-  const { encoding, binary, text } = decodeText(bytes);
+  const decoded = await decodeDocument(bytes);
+  // A self-extracting script begins with text.
+  if (!decoded || decoded.text.includes('\0')) return bytes;
+  const { text, codePage } = decoded;
+  if (codePage) {
+    notices.push(
+      `${name} is not Unicode and was read as ${codePage}. If characters look wrong, save it as UTF-8 and open it again.`,
+    );
+  }
+  const isUtf16 = getBOMEncoding(bytes)?.startsWith('utf-16');
   const isScript = /\.(sh|bash|env)$/.test(name) || text.startsWith('#!');
-  if (binary || (encoding === 'utf-8' && !isScript)) return bytes;
-  // `binary` covers only the start, and a PDF or a self-extracting script begins with text.
-  if (text.includes('\0') || text.startsWith('%PDF-')) return bytes;
-  if (encoding !== 'windows-1252') return toBytes(text);
-  const { readCodePage } = await import('../../../lib/encoding/code-pages.ts');
-  const read = readCodePage(bytes, navigator.languages ?? []);
-  notices.push(
-    `${name} is not Unicode and was read as ${read.encoding}. If characters look wrong, save it as UTF-8 and open it again.`,
-  );
-  return toBytes(plainLines(read.text));
+  return codePage || isUtf16 || isScript ? toBytes(text) : bytes;
 }
 
 function summarize(errors: string[], notices: string[]): string {

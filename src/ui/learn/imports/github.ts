@@ -4,7 +4,7 @@
 // count towards that limit, so the API is used only to list a folder that has no index file.
 
 import { isMainFile } from '../../../lessons/format/file-names.ts';
-import { decodeText } from '../../../lib/encoding/text.ts';
+import { decodeText } from '../../../lib/encoding/unicode.ts';
 import { type GitHubTree, gitHubRateLimit, rawContentUrl, treeUrl } from '../../../lib/http/github.ts';
 
 /** Resolves to undefined if the URL does not exist. */
@@ -45,7 +45,7 @@ function unquote(line: string): string {
 /** Undefined if the file does not exist, or is not an index. */
 async function readIndex(url: string, download: Download): Promise<Listing['files'] | undefined> {
   const paths = decodeText((await download(url)) ?? new Uint8Array())
-    .text.split('\n')
+    .split('\n')
     .map((line) => unquote(line.trim()).replaceAll('\\', '/').replace(/^\.\//, ''))
     .filter((path) => path && !path.startsWith('#') && !path.split('/').includes('..'));
   return paths.some(isMainFile) ? paths.map((path) => ({ path, size: 0 })) : undefined;
@@ -57,7 +57,7 @@ const asFolder = (segments: readonly string[]) => segments.map((each) => `${deco
 async function readTree(repository: string, segments: string[], download: Download): Promise<Listing['files']> {
   const get = async (ref: string) => {
     const bytes = await download(treeUrl(repository, ref));
-    return bytes && (JSON.parse(decodeText(bytes).text) as GitHubTree);
+    return bytes && (JSON.parse(decodeText(bytes)) as GitHubTree);
   };
   for (let length = 1; length <= segments.length; length++) {
     const branch = segments.slice(0, length).join('%2F');

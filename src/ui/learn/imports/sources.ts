@@ -7,7 +7,8 @@ import { indexFiles, rootOf, scenarioFiles } from '../../../lessons/killercoda/i
 import { isRaster, picturesIn } from '../../../lessons/killercoda/pictures.ts';
 import { binaryMark } from '../../../lessons/killercoda/scenario.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
-import { decodeText } from '../../../lib/encoding/text.ts';
+import { decodeDocument } from '../../../lib/encoding/document.ts';
+import { decodeText } from '../../../lib/encoding/unicode.ts';
 import { gitHubRefusal, listGitHub } from './github.ts';
 
 /** The limit for one import. Every sandbox file carries all imported lessons. */
@@ -41,21 +42,21 @@ async function readLessons(
     }
     return found;
   };
-  const add = (path: string, bytes: Uint8Array) => {
-    const { text, binary } = decodeText(bytes);
-    const keepsBytes = binary && (isRaster(path) || inAssetsFolder.test(path));
-    texts[path] = keepsBytes ? binaryMark + base64OfBytes(bytes) : text;
+  const add = async (path: string, bytes: Uint8Array) => {
+    const decoded = await decodeDocument(bytes);
+    const keepsBytes = !decoded && (isRaster(path) || inAssetsFolder.test(path));
+    texts[path] = keepsBytes ? binaryMark + base64OfBytes(bytes) : (decoded?.text ?? decodeText(bytes));
     remaining -= bytes.length;
   };
-  const addIfFits = (path: string, bytes: Uint8Array | undefined) => {
-    if (bytes && bytes.length <= remaining) add(path, bytes);
+  const addIfFits = async (path: string, bytes: Uint8Array | undefined) => {
+    if (bytes && bytes.length <= remaining) await add(path, bytes);
   };
   const addAll = async (wanted: string[]) => {
     const declaredBytes = wanted.reduce((sum, path) => sum + sizeOf(path), 0);
     if (declaredBytes > remaining) throw new Error(tooLarge);
     for (const { path, bytes } of await readAll(wanted)) {
       if (!bytes) throw new Error(`${path} is listed but was not found. If there is a lessons.txt, it is out of date.`);
-      add(path, bytes);
+      await add(path, bytes);
     }
     if (remaining < 0) throw new Error(tooLarge);
   };
@@ -80,7 +81,7 @@ async function readLessons(
 
   // A diagram that is missing or does not fit only causes a warning.
   const diagrams = diagramFiles(texts).filter((path) => !(path in texts) && sizeOf(path) <= remaining);
-  for (const { path, bytes } of await readAll(diagrams)) addIfFits(path, bytes);
+  for (const { path, bytes } of await readAll(diagrams)) await addIfFits(path, bytes);
 
   const pictures = scenarios.flatMap(({ root, files }) =>
     files.flatMap((file) => picturesIn(texts[file] ?? '', file, root, (path) => sizes.has(path))),
@@ -88,7 +89,7 @@ async function readLessons(
   // Pictures are read one at a time, so that those that do not fit are not downloaded.
   for (const path of new Set(pictures.map(({ path }) => path))) {
     if (path === undefined || path in texts || sizeOf(path) > remaining) continue;
-    addIfFits(path, await read(path).catch(() => undefined));
+    await addIfFits(path, await read(path).catch(() => undefined));
   }
   return texts;
 }
@@ -97,7 +98,7 @@ const bytesOf = async (from: Blob | Response) => new Uint8Array(await from.array
 
 async function unzip(bytes: Uint8Array): Promise<Texts> {
   const { listZip } = await import('./zip.ts');
-  const entries = new Map(listZip(bytes).map((entry) => [entry.path, entry]));
+  const entries = new Map((await listZip(bytes)).map((entry) => [entry.path, entry]));
   return readLessons([...entries.values()], async (path) => entries.get(path)?.read());
 }
 

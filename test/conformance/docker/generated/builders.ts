@@ -6,7 +6,7 @@ import { buildInMemory } from '../../../../src/image-builder/testing/memory-buil
 import { FileTree, fileEntry, packEntries, readEntries } from '../../../../src/image-store/file-tree.ts';
 import type { OciImage } from '../../../../src/image-store/oci-image.ts';
 import { toBytes } from '../../../../src/lib/encoding/bytes.ts';
-import { decodeText } from '../../../../src/lib/encoding/text.ts';
+import { decodeText } from '../../../../src/lib/encoding/unicode.ts';
 import { messageOf } from '../../../../src/lib/errors.ts';
 import type { GeneratedDockerfile } from './dockerfile.ts';
 import { contextFiles } from './dockerfile-instructions.ts';
@@ -71,7 +71,7 @@ export async function buildWithBuildKit(docker: DockerClient, { text, args }: Ge
 export async function buildWithDrydock({ text, args }: GeneratedDockerfile): Promise<Outcome> {
   const warnings: string[] = [];
   try {
-    const dockerfile = decodeText(toBytes(text)).text;
+    const dockerfile = decodeText(toBytes(text));
     const { image, tree } = await buildInMemory({ dockerfile, args }, { files: contextFiles, warnings });
     return { ...outcomeOf(image.document, tree), warnings };
   } catch (error) {
