@@ -42,6 +42,24 @@ test('refuses hostile and damaged archives', async () => {
   await expect(open(bomb)).rejects.toThrow('lab/a.md is damaged');
 });
 
+test('refuses an encrypted file, and one with a wrong checksum', async () => {
+  const patched = (offset: number) => {
+    const zip = Buffer.from(zipSync({ 'a/lesson.md': strToU8('text') }));
+    zip[offset]! ^= 1;
+    zip[zip.indexOf('PK\x01\x02') + offset + 2]! ^= 1;
+    return zip;
+  };
+  const offsets = { flags: 6, checksum: 14 };
+  await expect(open(patched(offsets.flags))).rejects.toThrow('a/lesson.md is encrypted');
+  await expect(open(patched(offsets.checksum))).rejects.toThrow('a/lesson.md is damaged');
+});
+
+test('reads a name that Windows wrote in a DOS code page', async () => {
+  const zip = Buffer.from(zipSync({ '_bung/lesson.md': strToU8('text') })).toString('latin1');
+  const texts = await open(Buffer.from(zip.replaceAll('_bung', '\x81bung'), 'latin1'));
+  expect(texts).toEqual({ 'übung/lesson.md': 'text' });
+});
+
 test('reads the pictures that each step shows, as far as they fit', async () => {
   const gif = (text: string) => strToU8(`GIF89a\x01${text}`);
   const texts = await open(
