@@ -17,7 +17,7 @@ test.each([
 });
 
 test.each([
-  ['windows-1252', 'José Muñoz,Seán O’Brien,Jürgen Müller,Hélène Lefèvre'],
+  ['windows-1252', 'Hélène Lefèvre,François Martin,Zoé Dubois,Jérôme d’Arc'],
   ['windows-1250', 'Łukasz Wójcik,Małgorzata Dąbrowska,Paweł Zieliński,Anna Nowak'],
   ['windows-1251', 'Иван Петров,Анна Смирнова,Сергей Кузнецов'],
   [
