@@ -7,7 +7,6 @@ import { extname, join, posix } from 'node:path';
 import { build } from 'esbuild';
 import { marked, type Token, type Tokens } from 'marked';
 import type { Plugin } from 'vite';
-import { movedPages } from '../../src/ui/manual/moved-pages.ts';
 import { root } from './run.mjs';
 
 type Files = Map<string, string | Uint8Array>;
@@ -91,27 +90,21 @@ function anchorOf(heading: string): string {
   return words.replaceAll(' ', '-').replace(/^\d/, '_$&');
 }
 
-/** Splits a page at its headings, for the search index. */
+/** Splits a page at its headings, for the search index. The file's name finds the first section. */
 function sections(path: string) {
   const route = sitePath(path).replace(/\.md$/, '');
-  const found: { id: string; page: string; title: string; text: string }[] = [];
+  const found: { id: string; file: string; page: string; title: string; text: string }[] = [];
   for (const token of marked.lexer(read(path).toString())) {
     const text = plainText(token);
     if (token.type === 'heading') {
       const pageTitle = found[0]?.title ?? text;
-      found.push({ id: `#/${route}?id=${anchorOf(text)}`, page: pageTitle, title: text, text: '' });
+      const file = found.length === 0 ? posix.basename(route) : '';
+      found.push({ id: `#/${route}?id=${anchorOf(text)}`, file, page: pageTitle, title: text, text: '' });
     } else {
       found.at(-1)!.text += `${text}\n`.trimStart();
     }
   }
   return found;
-}
-
-/** A static host cannot redirect a request for a page's Markdown, so its former path names the current one. */
-function addMovedPageNotices(files: Files): void {
-  for (const [former, current] of movedPages) {
-    files.set(`${former}.md`, `This page has moved to [${current}.md](${current}.md).\n`);
-  }
 }
 
 async function compile(entry: string, manual = {}): Promise<string> {
@@ -132,7 +125,7 @@ export async function buildManual(): Promise<Files> {
   for (const page of pages) addPage(page, files);
   files.set('search.json', JSON.stringify(pages.flatMap(sections)));
   files.set('sidebar.md', sidebar(String(files.get('README.md'))));
-  files.set('not-found.md', '# Page not found\n\nUse the search, or see the [contents](README.md).\n');
+  files.set('not-found.md', read('src/ui/manual/not-found.md'));
   files.set('index.html', read('src/ui/manual/index.html'));
   files.set('icon.svg', read('public/icon.svg'));
   files.set('docsify.js', read('node_modules/docsify/dist/docsify.min.js'));
@@ -144,9 +137,6 @@ export async function buildManual(): Promise<Files> {
   const version = hash.digest('hex').slice(0, 16);
   const worker = await compile('workers/manual-service-worker.ts', { version, files: [...files.keys()] });
   files.set('service-worker.js', worker);
-
-  // The notices are not cached: offline, the service worker redirects to the page itself.
-  addMovedPageNotices(files);
   return files;
 }
 

@@ -25,8 +25,6 @@ const allowed = {
   'shell/registry.ts': 'an example',
   'ui/figure/examples.ts': "the examples for the add-ons' views",
   'ui/glossary/terms.ts': 'contrasts the meanings of "revision"',
-  'ui/manual/moved-pages.ts': "the names of the manual's pages",
-  'ui/manual/moved-sections.ts': "the names of the manual's pages",
   'ui/sandboxes/RacksDialog.svelte': "a preset's label",
 };
 

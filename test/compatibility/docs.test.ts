@@ -7,7 +7,6 @@ import { describe, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { benchmarks } from '../../scripts/lib/benchmarks.ts';
 import { buildManual, manualPages } from '../../scripts/lib/manual.ts';
-import { redirectFor } from '../../src/ui/manual/redirects.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const manual = manualPages();
@@ -85,37 +84,6 @@ test('the built manual lists every page in its sidebar, and has every file that 
   expect(paths.filter((path) => path !== '' && path !== '../' && !files.has(path))).toEqual([]);
   // Unlike GitHub, Docsify puts an underscore before an anchor that starts with a digit.
   expect(links.filter((href) => /#\d/.test(href))).toEqual([]);
-});
-
-// Each line has a page and the anchors that it had in a release.
-const released = read('test/compatibility/released-manual.txt').trim().split(/\r?\n/);
-
-test.each(released.map((line) => line.split(' ')))('released URLs of the page %s resolve', (page, ...anchors) => {
-  const broken = [`#/${page}`, ...anchors.map((anchor) => `#/${page}?id=${anchor}`)].filter((hash) => {
-    const [name, anchor = ''] = (redirectFor(hash) ?? hash).slice(2).split('?id=');
-    return !resolves('README.md', `${name === 'CONTRIBUTING' ? '' : 'docs/'}${name}.md#${anchor}`);
-  });
-  expect(broken).toEqual([]);
-});
-
-test.each([
-  ['#/helm', '#/reference/helm'],
-  ['#helm.md', '#/reference/helm'],
-  ['#/helm.md?id=limits&utm_source=course', '#/reference/helm?id=limits'],
-  ['#/architecture?id=_3-etcd', '#/contributing/architecture?id=_3-etcd'],
-  ['#/editor?id=files', '#/learning/editor?id=files'],
-  ['#/editor-reference?id=files', '#/learning/editor?id=file-limits'],
-  ['#/reference/helm', undefined],
-  ['#/', undefined],
-])('the redirect for %s is %s', (hash, expected) => {
-  expect(redirectFor(hash)).toBe(expected);
-});
-
-test('the built manual has a Markdown file at the path of every released page', async () => {
-  const files = await buildManual();
-  const pages = released.map((line) => line.split(' ')[0]);
-  expect(pages.filter((page) => !files.has(`${page}.md`))).toEqual([]);
-  expect(files.get('helm.md')).toContain('(reference/helm.md)');
 });
 
 test('links from help, hints and errors resolve', () => {

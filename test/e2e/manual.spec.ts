@@ -11,19 +11,27 @@ test.use(fullBrowser);
 test('the local server redirects /docs and /docs/PAGE to the manual', async ({ page }) => {
   await page.goto('/docs');
   await expect(page.getByRole('heading', { name: 'Teaching' })).toBeVisible();
-  await page.goto('/docs/istio');
+  await page.goto('/docs/addons/istio');
   await expect(page.locator('h1#istio')).toBeVisible();
-  await page.goto('/docs/reference/helm');
-  await expect(page.locator('h1#helm')).toBeVisible();
 });
 
-test('a moved section opens at its new place, on load and after a hash change', async ({ page }) => {
-  await page.goto('/docs/#/etcd?id=leases');
+test('an unknown address is searched for, and an unknown heading shows its page', async ({ page }) => {
+  const article = page.locator('article');
+  await page.goto('/docs/#/etcd.md?id=leases');
+  await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible();
+  await expect(article.getByRole('searchbox')).toHaveValue('etcd leases');
+  await article
+    .getByRole('link', { name: /› Leases/ })
+    .first()
+    .click();
   await expect(page.getByRole('heading', { name: 'Leases' })).toBeInViewport();
-  await page.goto('/docs/#/images.md?id=github-pages');
-  await expect(page.getByRole('heading', { name: 'GitHub Pages' })).toBeInViewport();
   await page.goBack();
-  await expect(page).toHaveURL(/etcd-internals\?id=leases$/);
+  await expect(article.getByRole('searchbox')).toHaveValue('etcd leases');
+
+  await page.goto('/docs/#/cli');
+  await expect(article.locator('search a').first()).toHaveAttribute('href', /^#\/reference\/cli\?/);
+  await page.goto('/docs/#/reference/helm?id=no-such-heading');
+  await expect(page.locator('h1#helm')).toBeInViewport();
 });
 
 test('answers the first query, and ranks the relevant section first', async ({ page }) => {
@@ -99,7 +107,7 @@ test('opens a section under a sub-path, then searches and shows unvisited pages 
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
   page.on('pageerror', (error) => problems.push(error.message));
   try {
-    await page.goto(`${manual}#/helm?id=differences`);
+    await page.goto(`${manual}#/reference/helm?id=differences`);
     await expect(page.getByRole('heading', { name: 'Differences' })).toBeInViewport();
     const lesson = page.getByRole('link', { name: 'helm', exact: true });
     await expect(lesson).toHaveJSProperty('href', new URL('../#lesson/helm', manual).href);
@@ -127,6 +135,6 @@ test('opens a section under a sub-path, then searches and shows unvisited pages 
 
   await page.goto(`${manual}#/nope`);
   await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible();
-  await page.goto(`${manual}user-guide`);
+  await page.goto(`${manual}learning/user-guide`);
   await expect(page.getByRole('heading', { name: 'User guide' })).toBeVisible();
 });

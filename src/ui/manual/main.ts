@@ -1,7 +1,6 @@
 // Configures Docsify, which renders the manual. scripts/lib/manual.ts builds it.
 
-import { redirectFor } from './redirects.ts';
-import { focusSearch, mountSearch } from './search.ts';
+import { focusSearch, mountSearch, searchForAddress } from './search.ts';
 
 const manualName = 'Drydock manual';
 
@@ -21,15 +20,6 @@ function applyTheme(): void {
 
 applyTheme();
 addEventListener('storage', applyTheme);
-
-/** Runs before Docsify reads the hash, and replaces the history entry so that Back works. */
-function followRedirect(): void {
-  const hash = redirectFor(location.hash);
-  if (hash) history.replaceState(null, '', hash);
-}
-
-followRedirect();
-addEventListener('hashchange', followRedirect, { capture: true });
 
 /** Docsify treats an edited hash like Back, and does not scroll. Only visited history entries have a state. */
 function scrollOnHashChange(_hook: unknown, docsify: { onNavigate(source?: string, focus?: unknown): void }): void {
@@ -102,6 +92,7 @@ Object.assign(window, {
       keepNamesWhole,
       keepCodeUntranslated,
       titleFromHeading,
+      (hook: { doneEach(callback: () => void): void }) => hook.doneEach(searchForAddress),
       (hook: { mounted(callback: () => void): void }) => hook.mounted(mountSearch),
       (hook: { mounted(callback: () => void): void }) => hook.mounted(unnestSidebarToggle),
     ],

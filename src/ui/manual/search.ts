@@ -2,6 +2,7 @@
 
 import MiniSearch from 'minisearch';
 import { downloadCurrentJson } from '../../env/download.ts';
+import { attempt } from '../../lib/errors.ts';
 
 const stopWord = /^(an?|are|can|do|does|how|i|in|is|my|of|the|to|what)$/i;
 /** A final "s" after at least three characters. */
@@ -11,7 +12,7 @@ const sentenceBreak = /\n+|(?<=\.) (?=[A-Z])/;
 const typoTolerance = 0.2;
 const maxResults = 20;
 const processTerm = (word: string) => (stopWord.test(word) ? null : word.toLowerCase().replace(pluralEnding, ''));
-const fields = ['title', 'page', 'text'];
+const fields = ['file', 'title', 'page', 'text'];
 const index = new MiniSearch({ fields, storeFields: fields, processTerm, tokenize: (text) => text.split(/\W+/) });
 let loading: Promise<void> | undefined;
 
@@ -23,7 +24,7 @@ async function search(query: string): Promise<(Node | string)[]> {
     loading = undefined;
     return ['The search index could not be downloaded. Check your connection.'];
   }
-  const find = (fuzzy: number) => index.search(query, { prefix: true, fuzzy, boost: { title: 3 } });
+  const find = (fuzzy: number) => index.search(query, { prefix: true, fuzzy, boost: { file: 3, title: 3 } });
   const exact = find(0);
   const links = (exact.length > 0 ? exact : find(typoTolerance)).map(({ id, title, page, text, terms }) => {
     const score = (sentence: string) => terms.filter((term) => sentence.toLowerCase().includes(term)).length;
@@ -36,10 +37,10 @@ async function search(query: string): Promise<(Node | string)[]> {
   return links.length > 0 || !query.trim() ? links.slice(0, maxResults) : ['No results'];
 }
 
-export function mountSearch(): void {
-  document.querySelector('.sidebar')!.prepend(document.querySelector('template')!.content);
-  const input = document.querySelector('input')!;
-  const output = document.querySelector('output')!;
+function searchBox(query = ''): DocumentFragment {
+  const box = document.importNode(document.querySelector('template')!.content, true);
+  const input = box.querySelector('input')!;
+  const output = box.querySelector('output')!;
   const update = async () => output.replaceChildren(...(await search(input.value)));
   input.oninput = update;
   input.onkeydown = async ({ key, isComposing }) => {
@@ -48,10 +49,29 @@ export function mountSearch(): void {
     output.querySelector('a')?.click();
   };
   addEventListener('online', () => input.value && update());
+  input.value = query;
+  if (query) void update();
+  return box;
+}
+
+export const mountSearch = (): void => document.querySelector('.sidebar')!.prepend(searchBox());
+
+/** The words of the page and the heading in a hash such as `#/etcd.md?id=leases`. */
+function wordsOf(hash: string): string {
+  const [path = '', query] = hash.split('?');
+  const page = path.replace(/\.(md|html)$/, '');
+  const heading = new URLSearchParams(query).get('id') ?? '';
+  const address = `${attempt(() => decodeURIComponent(page)) ?? page} ${heading}`;
+  return [...new Set(address.match(/[\p{L}\p{N}]+/gu))].join(' ');
+}
+
+/** Fills not-found.md, if it is shown. It has a box of its own, because a phone hides the sidebar. */
+export function searchForAddress(): void {
+  document.querySelector('#address-search')?.replaceWith(searchBox(wordsOf(location.hash)));
 }
 
 export function focusSearch(): void {
   if (!document.querySelector('.sidebar.show')) document.querySelector<HTMLElement>('.sidebar-toggle')!.click();
   for (const slide of document.querySelector('.sidebar')!.getAnimations()) slide.finish();
-  document.querySelector('input')!.focus();
+  document.querySelector<HTMLElement>('.sidebar input')!.focus();
 }
