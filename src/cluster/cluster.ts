@@ -124,12 +124,6 @@ export interface OpenOptions extends TransferOptions {
 
 /** The sandbox's storage in this browser, and its export to and import from a file. */
 export interface ClusterStorage {
-  /** Whether the browser granted persistent storage. Undefined until it is requested, after the first change. */
-  readonly promised: boolean | undefined;
-  /** Calls back when `promised` changes. */
-  subscribe(callback: () => void): () => void;
-  /** The browser's estimate of this site's usage and quota, in bytes. */
-  estimate(): Promise<{ usage?: number; quota?: number }>;
   /** Objects, files, progress, volumes and imported images, to be opened in any browser. */
   save(options?: TransferOptions): Promise<Blob>;
   /** Objects as they were at an earlier moment, without volumes. Rejects when etcd has compacted that revision. */
@@ -138,10 +132,8 @@ export interface ClusterStorage {
    * Creates a sandbox from a file. The page shows it after a reload. No other sandbox changes, even on failure.
    */
   open(file: Blob, options?: OpenOptions): Promise<void>;
-  /** A file of the sandbox from which this one was opened, if that still exists. */
+  /** A file of the sandbox from which this one was opened, if that still exists. Opening it returns there. */
   setAside(): Promise<Blob | undefined>;
-  /** Whether `setAside` returned this file. Opening it returns to that sandbox instead of creating one. */
-  wasHere(file: Blob): boolean;
   /**
    * Migrates the objects to the etcd at `endpoints` through the local server, or back to this browser if omitted. The
    * page must then be reloaded. On failure, rejects and changes nothing. If that etcd already has objects, `takeUp`

@@ -3,10 +3,8 @@
 import type { WorkerCluster } from '../browser/worker-cluster.ts';
 import type { ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
 import { findSandbox, selectSandbox, writeEntry } from './sandboxes/list.ts';
-import { isPersisted, onPersisted } from './site/persistent-storage.ts';
 
 export class PageStorage implements ClusterStorage {
-  readonly subscribe = onPersisted;
   /** Resolves when no operation is in progress that a handover to another tab would interrupt. */
   settled: Promise<unknown> = Promise.resolve();
   readonly #cluster: WorkerCluster;
@@ -17,14 +15,6 @@ export class PageStorage implements ClusterStorage {
 
   constructor(cluster: WorkerCluster) {
     this.#cluster = cluster;
-  }
-
-  get promised(): boolean | undefined {
-    return isPersisted();
-  }
-
-  async estimate(): Promise<{ usage?: number; quota?: number }> {
-    return (await navigator.storage?.estimate?.()) ?? {};
   }
 
   async save(options?: TransferOptions): Promise<Blob> {
@@ -66,10 +56,6 @@ export class PageStorage implements ClusterStorage {
     const file = await exportSandbox(previous.id);
     this.#asides.set(file, previous.id);
     return file;
-  }
-
-  wasHere(file: Blob): boolean {
-    return this.#asides.has(file);
   }
 
   move(endpoints?: readonly string[], takeUp?: ConfirmExistingData): Promise<void> {

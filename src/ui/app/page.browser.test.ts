@@ -160,14 +160,10 @@ describe('the page', () => {
     const done: string[] = [];
     cluster.behind = 754_000;
     cluster.storage = {
-      promised: false,
-      subscribe: () => () => {},
-      estimate: async () => ({ usage: 12_300_000 }),
       save: () => Promise.reject(new Error('no member of the store runs')),
       saveAt: () => Promise.reject(new Error('the store has forgotten it')),
       open: async () => {},
       setAside: async () => undefined,
-      wasHere: () => false,
       move: async () => {},
       forsake: async () => {},
     };

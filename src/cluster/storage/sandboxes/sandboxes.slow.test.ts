@@ -306,7 +306,6 @@ describe('sandboxes', () => {
     await storageOf('drydock').open(await fileWith('a'));
     const storage = storageOf(homeSandbox()?.id ?? '');
     const file = (await storage.setAside()) as Blob;
-    expect(storage.wasHere(file)).toBe(true);
     await storage.open(file);
     expect([homeSandbox()?.id, await markers()]).toEqual(['drydock', ['a', 'main']]);
   });
