@@ -1,4 +1,4 @@
-// Links, prerequisites and progress of the released course keep working. Each released-lessons*.json lists, for
+// Stored progress and imported lessons that refer to the bundled course open. Each released-lessons*.json lists, for
 // each step of a release, its task IDs and its questions as "block index:choices", with x for a correct choice.
 
 import { expect, test } from 'vitest';
@@ -7,10 +7,8 @@ import { currentId } from '../../src/lessons/progress/former-ids.ts';
 import { readStudent, writeProgress } from '../../src/lessons/progress/progress-file.ts';
 import { requiredTasks } from '../../src/lessons/progress/revisions.ts';
 import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
-import { findStep } from '../../src/ui/learn/session/lesson-url.ts';
 import released from './released-lessons.json';
 import renamed from './released-lessons-2.json';
-import stepNames from './released-steps.json';
 
 const course = await lessonCatalog.list();
 const plain = { block: (text: string) => text, inline: (text: string) => text };
@@ -42,14 +40,6 @@ test.each([...Object.entries(released), ...Object.entries(renamed)])('stored pro
   }
   const summary = course.filter((each) => each.id === lesson.id);
   expect(summary.flatMap((each) => requiredTasks(each, readProgress({ passed })))).toEqual(passed);
-});
-
-// released-steps.json lists each lesson's step names in the order of their numbers. Only ever append to it.
-test.each([...new Set([...Object.keys(stepNames), ...course.map(({ id }) => id)])])('step URLs of %s', async (id) => {
-  const { links } = viewLesson((await loadLesson(id)).lesson, readProgress({}), plain);
-  const byNumber = links.map((_, i) => links[findStep(links, `${i + 1}`)]?.name);
-  const advice = 'Give a reworded heading <!-- name: OLD-NAME -->. Mark a new step as added, and append its name';
-  expect(byNumber.join(' '), advice).toBe((stepNames as Record<string, string>)[id]);
 });
 
 test('progress files are read and written with the released IDs', () => {

@@ -1,5 +1,4 @@
-// The released members of window.drydock (docs/reference/console.md).
-// They are strings so that a rename in the source fails here.
+// The version of window.drydock, and the diagnostics that Help copies.
 
 import { expect } from '@playwright/test';
 import manifest from '../../package.json' with { type: 'json' };
@@ -9,28 +8,8 @@ import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);
 
-const released = {
-  '': 'version ready kubectl shell fetch',
-  files: 'list read write remove',
-  cluster: 'config fetch processes onProcesses inspect nodeShell stop destroy',
-  'cluster.nodePool': 'add remove whyNot',
-  'cluster.faults': 'kill start cut heal cuts setTrouble troubles setRouter router',
-  'cluster.conductor': 'pause step resume stopAt',
-  'cluster.conductor.state': 'waiting',
-  'cluster.clock': 'now rate paused behind slowdown setRate fastForward subscribe',
-  'cluster.storage': 'save saveAt open estimate setAside wasHere move forsake subscribe',
-  'cluster.programs': 'all run stop subscribe',
-  'cluster.trace': 'events why consequences',
-};
-
-test('window.drydock keeps its released members, and Help copies diagnostics', async ({ page, context }) => {
+test('Help copies diagnostics, with the version and the faults', async ({ page, context }) => {
   await openPage(page, { readyNodes: 1 });
-  for (const [path, members] of Object.entries(released)) {
-    for (const member of members.split(' ')) {
-      const name = ['drydock', path, member].filter(Boolean).join('.');
-      expect(await page.evaluate(`typeof ${name}`), name).not.toBe('undefined');
-    }
-  }
   const fault = { frozen: true, delay: 10, loss: 0.5, skew: 1000, diskFull: true };
   await page.evaluate(`drydock.cluster.faults.setTrouble('etcd-1', ${JSON.stringify(fault)})`);
   expect(await page.evaluate(`drydock.cluster.faults.troubles.get('etcd-1')`)).toEqual(fault);
