@@ -185,19 +185,6 @@ module.exports = {
       to: { path: [testCode, '^(scripts|test)/'] },
     },
     {
-      name: 'only-released-interfaces-read-will',
-      severity: 'error',
-      comment: 'other code switches on intents',
-      from: {
-        pathNot: [
-          '\\.test\\.ts$',
-          '^src/(trace/otlp|lessons/(check|checks/evaluate)|cluster/browser/(follower|share)-cluster)\\.ts$',
-          '^src/ui/(app/automation\\.ts|rewind/marks\\.ts|state/trace/expression\\.ts|timeline/Timeline\\.svelte)$',
-        ],
-      },
-      to: { path: '^src/trace/legacy-will\\.ts$' },
-    },
-    {
       name: 'only-ui-imports-monaco-and-svelte',
       severity: 'error',
       comment: 'other modules, such as manifests, also run without a page',

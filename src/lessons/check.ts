@@ -4,12 +4,10 @@ import { awaitsSlowStart } from '../api/emulation.ts';
 import type { ObjectMeta, Pod } from '../api/generated/types.ts';
 import { isReady as hasReadyCondition } from '../api/helpers/readiness.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Gate } from '../env/trace.ts';
 import { type Instant, instantOf } from '../lib/async/date-steps.ts';
-import type { EventAt } from '../trace/event.ts';
+import type { UnplacedEvent } from '../trace/event.ts';
 import { intentOf } from '../trace/intents.ts';
-import { exposeWills, fromWill } from '../trace/legacy-will.ts';
-import type { TraceFilter, TraceLog } from '../trace/log.ts';
+import type { TraceLog } from '../trace/log.ts';
 
 /** `true` if the task has passed, otherwise a hint. */
 export type Verdict = true | string;
@@ -22,13 +20,10 @@ export const undecided = (reason: string): string => `${undecidedPrefix}${reason
 export const isUndecided = (verdict: Verdict): boolean => verdict !== true && verdict.startsWith(undecidedPrefix);
 
 /** Names the first of the pods that is starting slowly, if any. */
-export function slowStartIn(pods: readonly Pod[], now: Instant | number): string | undefined {
-  const pod = pods.find((each) => awaitsSlowStart(each, typeof now === 'number' ? { date: now } : now));
+export function slowStartIn(pods: readonly Pod[], now: Instant): string | undefined {
+  const pod = pods.find((each) => awaitsSlowStart(each, now));
   return pod && `pod ${pod.metadata.name} is starting slowly because it is emulated`;
 }
-
-/** A trace event with the `will` field that it had in release 0.5. */
-type ReleasedEvent<G extends Gate = Gate> = EventAt<G> & { will?: string };
 
 export interface Look {
   /**
@@ -40,8 +35,7 @@ export interface Look {
   get<T>(path: string): Promise<T | undefined>;
   /** The items of a collection; [] if the server does not know it. */
   list<T>(path: string): Promise<T[]>;
-  /** Events have `will` for checks that were written for release 0.5. New checks read `intents`. */
-  trace: { events<G extends Gate = Gate>(filter?: TraceFilter<G>, limit?: number): ReleasedEvent<G>[] } & TraceLog;
+  trace: TraceLog;
   /** The newest event when the lesson began: `trace.events({ afterSeq: began })` is what happened since. */
   began: number;
   cluster: Cluster;
@@ -66,15 +60,13 @@ export interface ChecksModule {
 export const newestEvent = (log: TraceLog): number => log.events({}, 1)[0]?.seq ?? 0;
 
 /** Whether an event records that a process was killed. */
-export const isKill = (event: Pick<ReleasedEvent, 'gate' | 'intents' | 'will'>): boolean =>
-  intentOf(fromWill(event), 'killed') !== undefined;
+export const isKill = (event: Pick<UnplacedEvent, 'intents'>): boolean => intentOf(event, 'killed') !== undefined;
 
 export const hasOnlyHollowNodes = (cluster: Cluster): boolean =>
   cluster.processes().every(({ role, runtime }) => role !== 'node' || runtime === 'hollow');
 
 /** Read access to a cluster. */
 export function lookAt(cluster: Cluster, began = 0): Look {
-  exposeWills(cluster);
   const read = async (path: string): Promise<unknown> => {
     const response = await cluster.fetch(path);
     if (response.status === 404) {

@@ -66,8 +66,6 @@ export class Conductor {
   #stops: ((event: UnplacedEvent) => boolean) | undefined;
   /** Called when pausing and resuming, to stop and restart the clocks of all processes. */
   onPause: (paused: boolean) => void = () => {};
-  /** Called with each event at a gate, before breakpoints and subscribers see it. */
-  onArrive: (event: UnplacedEvent) => void = () => {};
 
   get state(): ConductorState {
     return this.#state;
@@ -130,7 +128,6 @@ export class Conductor {
    * Reports that a process reached a gate. It is released immediately if the gate is not held or the pause has ended.
    */
   arrived(process: string, localId: number, event: UnplacedEvent): void {
-    this.onArrive(event);
     const isBreakpoint = this.#stops?.(event) === true;
     const mustWait = isBreakpoint || (this.#state.paused && this.#holds(event));
     if (!mustWait) {

@@ -1,4 +1,4 @@
-// The words for intents. Before rewording one that has no phrase in legacy-will.ts, add its present words there.
+// The words for intents, which the timeline shows and a lesson's `happened` conditions match.
 
 import type { ControllerIntent, DeleteReason, Intent, RouteOutcome } from '../env/intent.ts';
 import type { ObjectReference, TraceRecord } from '../env/trace.ts';

@@ -9,7 +9,6 @@ import type { Json } from '../env/env.ts';
 import type { Cause } from '../env/trace.ts';
 import { getOrInsert, pushTo } from '../lib/maps.ts';
 import type { TraceEvent } from './event.ts';
-import { withWill } from './legacy-will.ts';
 
 type Value = { stringValue: string } | { boolValue: boolean } | { doubleValue: number } | { intValue: string };
 
@@ -109,11 +108,10 @@ function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
       'k8s.namespace.name': subject?.namespace,
       'k8s.object.name': subject?.name,
     }),
-    events: spanEvents.map(withWill).map(({ time, gate, will, intents, saw, detail, subject: about }) => ({
+    events: spanEvents.map(({ time, gate, intents, saw, detail, subject: about }) => ({
       timeUnixNano: nanoseconds(time),
       name: gate,
       attributes: attributesOf({
-        will,
         intents: intents as Json | undefined,
         saw,
         detail,

@@ -43,8 +43,7 @@ const containers = () =>
       window.drydock.cluster?.trace
         .events({ gates: ['container'] })
         .filter((event) => event.subject?.name.startsWith('crew-'))
-        // Scripts written for release 0.5 read this field.
-        .filter((event) => (event as { will?: string }).will?.endsWith('runs')).length ?? 0,
+        .filter((event) => event.intents?.[0]?.type === 'containerStarted').length ?? 0,
   );
 
 test('each paused step shows its actor, observation, plan and reason; stepping leads to a third process', async () => {

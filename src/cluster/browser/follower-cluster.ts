@@ -13,7 +13,6 @@ import type { DateStep } from '../../lib/async/date-steps.ts';
 import { linesOf } from '../../lib/async/lines.ts';
 import { HttpClientLink } from '../../lib/http/http-link.ts';
 import { Conductor } from '../../trace/conductor.ts';
-import { fromWill } from '../../trace/legacy-will.ts';
 import { TraceLog } from '../../trace/log.ts';
 import type { Cluster, ClusterClock, Faults, ProcessStatus, TerminalSession } from '../cluster.ts';
 import type { ClusterConfig } from '../config/config.ts';
@@ -210,8 +209,7 @@ export class FollowerCluster implements Cluster {
     if (steps) this.#steps = steps;
     if (now !== undefined) this.#time = { ...this.#time, now, at: this.#real.now(), ...clock };
     if (clock) for (const subscriber of this.#onClock) subscriber();
-    // The other tab may still run an older release.
-    if (events) this.trace.append(events.map(fromWill));
+    if (events) this.trace.append(events);
     if (!processes) return;
     this.#processes = processes;
     for (const subscriber of this.#onProcesses) subscriber(processes);

@@ -45,12 +45,7 @@ export function shareCluster(cluster: Cluster, { watched, handOver }: Sharing): 
         return textResponse(202, 'yours');
       }
       if (request.method !== 'GET') return forbidden();
-      if (url.pathname === '/drydock/state') {
-        // The other tab may still run an older release. After an update of the site, the download can fail.
-        const legacy = await import('../../trace/legacy-will.ts').catch(() => undefined);
-        legacy?.exposeWills(cluster);
-        return lines(request.signal, (emit) => watchState(cluster, emit));
-      }
+      if (url.pathname === '/drydock/state') return lines(request.signal, (emit) => watchState(cluster, emit));
       if (url.pathname === '/drydock/watching')
         return lines(request.signal, () => {
           count(1);

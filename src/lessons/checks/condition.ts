@@ -50,7 +50,7 @@ export interface StepCondition {
   /** May end in *. */
   name: string;
   by: string;
-  /** Must occur in the event's description, or in its `will`. */
+  /** Must occur in the event's description. */
   words: string;
 }
 

@@ -54,7 +54,8 @@ test(
         expect(await verdict(`${kind}/web`)).toBe(`The server does not have a resource type ${kind}.`);
       }
       expect(await verdict(`happened committed ${kind}/web by you`)).toBe(true);
-      expect(await verdict('happened committed Service/core')).toBe(true);
+      expect(await verdict('happened committed Service/core ~ Create Service')).toBe(true);
+      expect(await verdict('happened committed Service/core ~ delete')).toContain('has not happened');
       expect(await verdict(`happened committed ${kind}/core`)).toContain('has not happened');
     }),
 );

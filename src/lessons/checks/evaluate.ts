@@ -8,7 +8,6 @@ import { connectNode } from '../../cluster/node-client.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { userOf } from '../../trace/fields.ts';
 import { describeIntents } from '../../trace/intent-text.ts';
-import { willOf } from '../../trace/legacy-will.ts';
 import type { Check, Look, Verdict } from '../check.ts';
 import {
   answerVariable,
@@ -157,9 +156,7 @@ function checkStep(
       const matchesActor = by === 'you' ? userOf(event) === 'kubernetes-admin' : component.startsWith(by);
       if (!matchesActor) return false;
     }
-    return [willOf(event), describeIntents(event)].some((phrase = '') =>
-      phrase.toLowerCase().includes(words.toLowerCase()),
-    );
+    return (describeIntents(event) ?? '').toLowerCase().includes(words.toLowerCase());
   });
   return happened || `This has not happened yet: ${text.replace(/^happened /, '')}.`;
 }

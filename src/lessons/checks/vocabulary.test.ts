@@ -34,6 +34,8 @@ test.for([
   ['no Qeueu/old', 'unknown kind "Qeueu"'],
   ['happened committed Deploymnt/old', 'unknown kind "Deploymnt"'],
   ['happened committed pods', 'write Pod, not pods'],
+  ['happened raft ~ be leader in term', 'no event says "be leader": write "become leader"'],
+  ['happened container Pod/web ~ container main ended', 'write "terminated"'],
   ['Deployment/web spec.replica != 1', 'unknown field "replica" in spec: did you mean "replicas"?'],
   ['Deployment/web spec.replica = $answer', 'unknown field "replica"'],
   ['no deploy/web exists', 'unknown field "exists" in Deployment'],
@@ -79,6 +81,8 @@ test.for([
   'Pool/a spec.anything = 1',
   'happened committed Queue.example.com/a',
   'happened committed Pool',
+  'happened reconcile ~ the Job is suspended',
+  'happened reconcile ~ its retention period has ended',
 ])('%s is valid', (check) => {
   expect([problemOf(check), problemOf(check, emptyCluster)]).toEqual([undefined, undefined]);
 });

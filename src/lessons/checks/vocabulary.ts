@@ -10,6 +10,7 @@ import { conditionNearMiss } from '../format/near-misses/condition.ts';
 import { answerVariable, type Comparison, type Condition, type FieldTest, type ObjectCondition } from './condition.ts';
 import { fieldNames, type Lookup, lookUp, suggestion, valueAt } from './field-path.ts';
 import { addonKinds, builtInKinds, type KnownKind, kindsDefinedBy } from './known-kinds.ts';
+import { wordingProblem } from './wording.ts';
 
 export type LessonContents = Pick<Lesson, 'steps'> & Partial<Lesson>;
 
@@ -98,7 +99,10 @@ export class Vocabulary {
   problemOf(condition: Condition, evidence?: Evidence): string | undefined {
     const problem = comparisonProblem(condition);
     if (problem) return problem;
-    if (condition.type === 'step' && condition.kind) return this.#eventKindProblem(condition.kind, evidence);
+    if (condition.type === 'step') {
+      const kindProblem = condition.kind ? this.#eventKindProblem(condition.kind, evidence) : undefined;
+      return kindProblem ?? wordingProblem(condition.words);
+    }
     if (condition.type !== 'object') return undefined;
     const labelProblems = Object.entries(condition.labels).map(labelProblem);
     const statusProblem = condition.field && conditionStatusProblem(condition.field);

@@ -29,7 +29,8 @@
   }
   let { workspace, lessons, restart }: Props = $props();
   // svelte-ignore state_referenced_locally
-  const { connection, dialogs, files, layout, nodeRestart, serviceLoad, ticker } = provideFeatures(workspace);
+  const { breakpoints, connection, dialogs, files, layout, nodeRestart, serviceLoad, ticker } =
+    provideFeatures(workspace);
   // svelte-ignore state_referenced_locally
   const session = new LessonSession(lessons, workspace);
   const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
@@ -114,6 +115,11 @@
     {/if}
     {#if !etcdIsDamaged}
       {#await import('./StuckBanner.svelte') then { default: StuckBanner }}<StuckBanner />{/await}
+    {/if}
+    {#if breakpoints.invalid.length > 0}
+      {#await import('../timeline/InvalidBreakpoints.svelte') then { default: InvalidBreakpoints }}
+        <InvalidBreakpoints />
+      {/await}
     {/if}
     {#if serviceLoad.current}
       {#await import('../inspector/LoadBanner.svelte') then { default: LoadBanner }}

@@ -21,7 +21,6 @@ test('calls that wait for the cluster reject if it fails to start', async () => 
   const errors: string[] = [];
   for (const call of [drydock.shell('true'), drydock.kubectl('get pods'), drydock.fetch('/api')])
     call.catch((error) => errors.push(error.message));
-  await vi.dynamicImportSettled();
   await vi.advanceTimersByTimeAsync(1000);
   expect(errors).toEqual([]);
   workspace.connection.failure = 'no storage';

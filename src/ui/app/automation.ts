@@ -48,18 +48,10 @@ function filesApi(loading: Promise<Workspace>): Files {
 /** Puts `drydock` on the window at once. */
 export function openAutomation(loading: Promise<Workspace>): void {
   let workspace: Workspace | undefined;
-  let legacy: typeof import('../../trace/legacy-will.ts') | undefined;
-  const prepared = loading.then(async (loaded) => {
-    // If the download fails, the page reports it, and scripts still get the cluster.
-    legacy = await import('../../trace/legacy-will.ts').catch(() => undefined);
+  const prepared = loading.then((loaded) => {
     workspace = loaded;
     return loaded;
   });
-  /** Adds `will` to the events only once a script gets the cluster, so that other pages avoid the cost. */
-  function expose<T extends Cluster | undefined>(cluster: T): T {
-    if (cluster) legacy?.exposeWills(cluster);
-    return cluster;
-  }
   const ready = new Promise<Cluster>((resolve) => {
     const stop = repeat(readyPollMs, () => {
       const cluster = workspace?.connection.cluster;
@@ -77,11 +69,9 @@ export function openAutomation(loading: Promise<Workspace>): void {
   window.drydock = {
     version,
     get cluster() {
-      return expose(workspace?.connection.cluster);
+      return workspace?.connection.cluster;
     },
-    get ready() {
-      return ready.then(expose);
-    },
+    ready,
     fetch: async (path, init) => (await started()).cluster.fetch(path, init),
     kubectl: async (line) => {
       const command = typeof line === 'string' ? line.trim().replace(/^kubectl\s+/, '') : line;

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
+import { event } from '../../trace/testing/event.ts';
 import { Workspace } from './workspace.ts';
 
 const stored = new Map<string, string>();
@@ -52,6 +53,19 @@ test('breakpoints of the last visit stop the cluster of this one', () => {
   conductor.arrived('kube-scheduler-1', 1, about('other') as never);
   expect(page.stepping.conductor.paused).toBe(false);
   conductor.arrived('kube-scheduler-1', 2, about('web') as never);
+  expect(page.stepping.conductor.paused).toBe(true);
+  page.release();
+});
+
+test('a stored condition on `will` is converted, or else kept and reported', async () => {
+  const unconvertible = { when: 'will.endsWith("gone")' };
+  stored.set('drydock/breakpoints', JSON.stringify([unconvertible, { when: 'will.contains("bind")' }]));
+  const { page, conductor } = adopt(false);
+  await vi.dynamicImportSettled();
+  const converted = { when: expect.stringMatching(/^intents\.exists/) };
+  expect(JSON.parse(stored.get('drydock/breakpoints')!)).toEqual([unconvertible, converted]);
+  expect(page.breakpoints.invalid).toEqual([{ stop: unconvertible, error: expect.stringContaining('Test intents') }]);
+  conductor.arrived('kube-scheduler-1', 1, event({ gate: 'bind', intents: [{ type: 'bind', node: 'node-1' }] }));
   expect(page.stepping.conductor.paused).toBe(true);
   page.release();
 });

@@ -4,7 +4,6 @@
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';
-  import { markLabel } from './marks.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { clockTime } from './times.ts';
 
@@ -72,7 +71,7 @@
               <button type="button" onclick={() => rewind.visit(mark)}>
                 <time>{clockTime(mark.time)}</time>
                 <i class={mark.kind}>{names[mark.kind]}</i>
-                <span><NamedText text={mark.kind === 'you' ? mark.text.replace(/^You /, '') : markLabel(mark)} /></span>
+                <span><NamedText text={mark.kind === 'you' ? mark.text.replace(/^You /, '') : mark.text} /></span>
               </button>
               {#if mark.kind === 'bookmark'}
                 <button

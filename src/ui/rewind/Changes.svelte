@@ -13,7 +13,6 @@
   import { Expired } from '../state/live-list.svelte.ts';
   import type { ObjectChange } from './compare.ts';
   import { describeChanges } from './describe-changes.ts';
-  import { markLabel } from './marks.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { clockTime } from './times.ts';
 
@@ -110,7 +109,7 @@
       {#each rewind.marks.toReversed() as mark (mark)}
         <option value={comparisonTimeOf(mark)}>
           {clockTime(mark.time)}{mark.kind === 'bookmark' ? '' : ', before:'}
-          {markLabel(mark)}
+          {mark.text}
         </option>
       {/each}
     </select>

@@ -5,7 +5,6 @@
   import { dateBefore, elapsedSince } from '../../lib/async/date-steps.ts';
   import type { Mark } from '../../trace/history.ts';
   import { useFeatures } from '../state/features.ts';
-  import { markLabel } from './marks.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { clockTime } from './times.ts';
 
@@ -49,7 +48,7 @@
     const found: Group[] = [];
     for (const mark of rewind.marks) {
       const { time, kind } = mark;
-      const text = markLabel(mark);
+      const text = mark.text;
       if (time < from) continue;
       const last = found.at(-1);
       if (!last || (place(time) - place(last.time)) * width > mergeDistancePx) {

@@ -1,19 +1,21 @@
-// The user's own writes as marks in the history.
+// The marks in the history: the user's own writes, and stored faults.
 
 import { describeUserAction } from '../../explain/narrate/names.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { verbOf } from '../../trace/fields.ts';
 import type { Mark } from '../../trace/history.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { fromWill } from '../../trace/legacy-will.ts';
 
-const afterFirstWord = /(?<= ).*/;
-
-/** A fault's mark is its process followed by a phrase, which older releases stored as a `will`. */
-export const markLabel = ({ kind, text }: Mark): string =>
-  kind === 'fault'
-    ? text.replace(afterFirstWord, (will) => `${describeIntents(fromWill({ gate: 'process', will }))}`)
-    : text;
+/** A fault's mark as releases up to 0.5 stored it, in today's words. */
+export function convertMark(mark: Mark): Mark {
+  if (mark.kind !== 'fault') return mark;
+  const text = mark.text
+    .replace(/^(\S+) killed$/, '$1 was killed')
+    .replace('was healed', 'had its faults cleared')
+    .replace('stands still', 'is frozen')
+    .replace(/is (\S+) ms away from everybody/, 'has $1 ms of network latency')
+    .replace(/is (\S+) s ahead of time/, 'has a clock skew of $1 s');
+  return { ...mark, text };
+}
 
 export function markOf(event: TraceEvent): Mark {
   const { apiVersion, kind = '', namespace, name = '' } = event.subject ?? {};

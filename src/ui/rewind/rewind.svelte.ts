@@ -21,7 +21,7 @@ import { Expired, type LiveList } from '../state/live-list.svelte.ts';
 import { readStored, writeStored } from '../state/local-storage.ts';
 import { repeat } from '../state/page-time.ts';
 import { withDisplayNames } from '../timeline/components.ts';
-import { markOf } from './marks.ts';
+import { convertMark, markOf } from './marks.ts';
 
 type Dependencies = Pick<Features, 'clock' | 'connection' | 'dialogs' | 'faults' | 'files' | 'lists' | 'traffic'>;
 
@@ -87,7 +87,8 @@ export class Rewind {
   #follow(cluster: Cluster): () => void {
     const page = this.#page;
     this.now();
-    this.history = new History(readStored<Partial<StoredHistory>>('rewind', {}));
+    const stored = readStored<Partial<StoredHistory> | null>('rewind', null);
+    this.history = new History({ ...stored, marks: stored?.marks?.map(convertMark) });
     this.traceStart = Number.POSITIVE_INFINITY;
     this.#record(cluster.trace.events());
     const ends = [

@@ -99,10 +99,7 @@
   /** Exports the selected chain, or else the whole retained log. */
   async function save(kind: 'json' | 'otlp') {
     const events = timeline.query ? view.chain : (timeline.log?.events() ?? []);
-    const data =
-      kind === 'json'
-        ? events.map((await import('../../trace/legacy-will.ts')).withWill)
-        : (await import('../../trace/otlp.ts')).toOtlp(events);
+    const data = kind === 'json' ? events : (await import('../../trace/otlp.ts')).toOtlp(events);
     download(`drydock-trace${kind === 'otlp' ? '.otlp' : ''}.json`, JSON.stringify(data), 'application/json');
   }
 

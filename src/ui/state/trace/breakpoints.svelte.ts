@@ -1,6 +1,7 @@
 // Breakpoints and one-time "run until" targets.
 // Invariant: any pause, including a breakpoint, cancels the target.
 
+import { SvelteMap } from 'svelte/reactivity';
 import { messageOf } from '../../../lib/errors.ts';
 import type { UnplacedEvent } from '../../../trace/event.ts';
 import { type Stop, stopsAt } from '../../../trace/stops.ts';
@@ -26,6 +27,8 @@ export class Breakpoints {
   errorMessage = $state('');
   /** The error in a breakpoint's expression. */
   expressionError = $state('');
+  /** Why each stored condition that does not compile is invalid, by its text. */
+  readonly #storedErrors = new SvelteMap<string | undefined, string>();
   #conditions = new Map<string, (event: UnplacedEvent) => boolean>();
   #target: Stop | undefined;
   #waiting: AbortController | undefined;
@@ -33,6 +36,28 @@ export class Breakpoints {
 
   constructor(page: Dependencies) {
     this.#page = page;
+    if (this.all.some(({ when }) => when !== undefined)) void this.#compileStored();
+  }
+
+  /** The stored breakpoints that cannot match. They stay until the user removes them. */
+  get invalid(): { stop: Stop; error: string }[] {
+    return this.all.flatMap((stop) => {
+      const error = this.#storedErrors.get(stop.when);
+      return error ? { stop, error } : [];
+    });
+  }
+
+  async #compileStored(): Promise<void> {
+    const { compileCondition, convertCondition } = await import('./expression.ts');
+    const converted = this.all.map((stop) => ({ ...stop, when: stop.when && convertCondition(stop.when) }));
+    if (converted.some(({ when }, i) => when !== this.all[i]?.when)) this.#save(converted);
+    for (const { when } of converted) {
+      try {
+        if (when !== undefined) this.#conditions.set(when, compileCondition(when));
+      } catch (error) {
+        this.#storedErrors.set(when, messageOf(error));
+      }
+    }
   }
 
   /** Sends the breakpoints to the cluster. */
@@ -40,9 +65,6 @@ export class Breakpoints {
     const stops = this.#target ? [...this.all, this.#target] : this.all;
     const shouldPause = (event: UnplacedEvent) => stops.some((stop) => this.#matches(stop, event));
     this.#page.connection.cluster?.conductor.stopAt(stops.length > 0 ? shouldPause : undefined);
-
-    // Compiles expressions restored from the last visit.
-    for (const { when } of stops) if (when !== undefined) void this.#compile(when);
   }
 
   #matches(stop: Stop, event: UnplacedEvent): boolean {
@@ -55,8 +77,7 @@ export class Breakpoints {
   /** Resolves with false if the expression is invalid. */
   async add(stop: Stop): Promise<boolean> {
     if (stop.when !== undefined && !(await this.#compile(stop.when))) return false;
-    const others = this.all.filter((each) => describeBreakpoint(each) !== describeBreakpoint(stop));
-    this.#save([...others, stop]);
+    this.#save([...this.all, stop]);
     return true;
   }
 
@@ -119,8 +140,9 @@ export class Breakpoints {
   }
 
   #save(breakpoints: readonly Stop[]): void {
-    this.all = breakpoints;
-    writeStored('breakpoints', breakpoints);
+    const byDescription = new Map(breakpoints.map((each) => [describeBreakpoint(each), each]));
+    this.all = [...byDescription.values()];
+    writeStored('breakpoints', this.all);
     this.apply();
   }
 }
