@@ -20,12 +20,10 @@ async function preloadApply(cluster: Cluster): Promise<void> {
 function startFullPage(): void {
   if (navigator.userAgent.includes('Firefox/')) loadValuesBeforeAddingKeys();
 
-  // The service worker keeps this release's files while the lock is held. Insecure pages have neither.
-  navigator.locks?.request(import.meta.url, { mode: 'shared' }, () => new Promise(() => {})).catch(() => {});
-
   const lessons = async () => (await import('./lessons/index.ts')).lessonCatalog;
 
   void startPage({
+    script: import.meta.url,
     lessons: {
       list: async () => (await lessons()).list(),
       read: async (imports) => (await lessons()).read(imports),

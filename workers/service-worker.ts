@@ -69,7 +69,7 @@ async function abortInstall(error: Error): Promise<never> {
   throw error;
 }
 
-/** Each tab holds a lock named after its entry script (src/page.ts). The versions of a course share that script. */
+/** Each tab holds a lock named after its entry script (release-gate.ts). The versions of a course share that script. */
 async function isInUse(cache: Cache): Promise<boolean> {
   const { held = [] } = await worker.navigator.locks.query();
   const { scope } = worker.registration;

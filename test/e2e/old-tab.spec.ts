@@ -6,6 +6,7 @@ import { asRelease, dist } from './as-release.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { fullBrowser } from './options.ts';
+import { axeProblems } from './wcag-checks.ts';
 
 let host: StaticHost;
 
@@ -22,6 +23,20 @@ test.afterEach(() => host?.stop());
 const shell = (page: Page, line: string) => page.evaluate((text) => window.drydock.shell(text), line);
 /** This takes chunks of both the controller manager's worker and a node's. */
 const gatewayControllerRuns = (page: Page) => waitFor(page, 'get gatewayclass', (stdout) => /\sTrue\s/.test(stdout));
+
+/** Runs in the page. Marks the root element when the page writes to Web Storage or opens a database. */
+function recordStorageUse(): void {
+  const spyOn = (target: object, method: string) => {
+    const apply: ProxyHandler<() => unknown>['apply'] = (original, self, args) => {
+      document.documentElement.dataset['storageUse'] = `${method} ${args[0]}`;
+      return Reflect.apply(original, self, args);
+    };
+    Reflect.set(target, method, new Proxy(Reflect.get(target, method), { apply }));
+  };
+  spyOn(Storage.prototype, 'setItem');
+  spyOn(Storage.prototype, 'removeItem');
+  spyOn(IDBFactory.prototype, 'open');
+}
 
 test.describe('with the offline cache', () => {
   test('an old tab enables an add-on two releases later', { tag: '@release' }, async ({ page }) => {
@@ -43,6 +58,25 @@ test.describe('with the offline cache', () => {
 
 test.describe('without the offline cache', () => {
   test.use({ serviceWorkers: 'block' });
+
+  test('a new tab waits until the old one is gone, and has its last work', async ({ page, context }) => {
+    host.faults = [asRelease(2)];
+    const newTab = await context.newPage();
+    await newTab.addInitScript(recordStorageUse);
+    await newTab.goto(`${host.url}#lessons`);
+    const prompt = newTab.getByRole('heading', { name: 'Close the other Drydock tab' });
+    await expect(prompt).toBeFocused();
+    expect(await newTab.evaluate(() => document.documentElement.dataset['storageUse'])).toBeUndefined();
+    expect(await axeProblems(newTab)).toEqual([]);
+
+    await page.evaluate(() => window.drydock.files.write('notes.txt', 'late'));
+    await page.goto('about:blank');
+    await expect(newTab.getByRole('dialog')).toContainText('Controllers and reconciliation');
+    expect(await newTab.evaluate(() => window.drydock.files.read('notes.txt'))).toBe('late');
+    // Tabs of one release do not wait for each other.
+    await page.goto(host.url);
+    await expect(page.getByText('This tab is read-only.')).toBeVisible();
+  });
 
   test('an old tab asks for a reload, which loses nothing', async ({ page }) => {
     await ok(page, 'create configmap notes');

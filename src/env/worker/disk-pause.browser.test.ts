@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { hasPausableDisks, withDisksPaused } from './disk-pause.ts';
+import { withDisksPaused } from './disk-pause.ts';
 import { deleteIndexedDbDisks } from './indexeddb-disk.ts';
 import { readDiskImage } from './indexeddb-image.ts';
 
@@ -32,11 +32,9 @@ test('disks that workers keep writing are read as they were at one moment, with 
       expect(total).toBeGreaterThanOrEqual(before);
       expect(lengths).toEqual(names.map((_, at) => Math.ceil((total - at) / names.length)));
     }
-    expect(await hasPausableDisks(folder)).toBe(true);
   } finally {
     for (const worker of workers) worker.terminate();
   }
   // A terminated worker cannot respond, and must not hold up the reader.
   await withDisksPaused(folder, () => deleteIndexedDbDisks(folder));
-  expect(await hasPausableDisks(folder)).toBe(false);
 });

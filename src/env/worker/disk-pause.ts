@@ -71,12 +71,6 @@ export function pausableDisk(disk: Disk, name: string): Disk {
   });
 }
 
-/** Whether any process obeys `withDisksPaused`. Those in a tab of an earlier release do not. */
-export async function hasPausableDisks(folder: string): Promise<boolean> {
-  const { held = [] } = await navigator.locks.query();
-  return held.some(({ name }) => name === nameOf(folder));
-}
-
 /** Runs `read` while the disks are paused. `folder` ends with a slash. */
 export async function withDisksPaused<T>(folder: string, read: () => Promise<T>): Promise<T> {
   const clock = new ScaledClock();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type ExtraTime, extraTimes } from './extra-time.ts';
+import type { ExtraTime } from './extra-time.ts';
 import { minutesFor } from './paper.ts';
-import { deadlineOf, initialSitting, readSitting, type StoredSitting, writeSitting } from './sitting-state.ts';
+import { deadlineOf, initialSitting, readSitting, type StoredSitting } from './sitting-state.ts';
 
 const minuteMs = 60_000;
 const began = 1_800_000_000_000;
@@ -21,7 +21,7 @@ test.each([
   [25, 1, 13],
   ['untimed', 16, Number.POSITIVE_INFINITY],
 ] as const)('extra time %s gives %i tasks %d minutes after a reload', (extraTime, size, minutes) => {
-  const reloaded = readSitting(viaJson(writeSitting(sitting(extraTime, size))));
+  const reloaded = readSitting(viaJson(sitting(extraTime, size)));
   expect(reloaded.extraTime).toBe(extraTime);
   expect(reloaded.waited).toBe(0);
   expect(deadlineOf(reloaded)).toBe(began + minutes * minuteMs);
@@ -45,31 +45,21 @@ test.each([
   };
   const state = readSitting(stored);
   expect(deadlineOf(state)).toBe(earlierDeadline(stored));
-  expect(viaJson(writeSitting(state))).toEqual({ waited: 0, ...stored });
+  expect(viaJson(state)).toEqual({ waited: 0, ...stored });
 });
 
-test.each(extraTimes)('an earlier release does not shorten a sitting with extra time %s', (extraTime) => {
-  const state = { ...sitting(extraTime), waited: 4000 };
-  const stored = viaJson(writeSitting(state));
-  expect(stored.format).toBe(4);
-  if (extraTime === 'untimed') expect(earlierDeadline(stored)).toBeGreaterThan(began + 365 * 24 * 60 * minuteMs);
-  else expect(earlierDeadline(stored)).toBe(deadlineOf(state));
-
-  // That release keeps unknown fields, but writes its own format and stops the timer after a reload.
-  const rewritten = { ...stored, format: 3, waited: stored.waited! + 1000 };
-  expect(readSitting(rewritten)).toEqual({ ...state, waited: 5000 });
-});
-
-test('a choice that this release does not know keeps its time', () => {
-  const granted = 90 * minuteMs;
-  const state = readSitting(viaJson({ ...sitting(), extraTime: 75, granted, waited: granted }));
-  expect(deadlineOf(state)).toBe(began + 210 * minuteMs);
+test.each([
+  [50, 60 * minuteMs],
+  ['untimed', 365 * 24 * 60 * minuteMs],
+] as const)('a sitting of release 0.7 gets the extra time %s once', (extraTime, granted) => {
+  const state = readSitting(viaJson({ ...sitting(extraTime), granted, waited: granted + 4000 }));
+  expect(state).toEqual({ ...sitting(extraTime), waited: 4000 });
 });
 
 test.each([{ granted: 'x' }, { waited: 'x' }, { waited: null }, { waited: undefined }])(
   'a damaged duration neither removes the timer nor takes away the extra time: %o',
   (damage) => {
-    const stored = viaJson({ ...writeSitting(sitting(50)), waited: 0, ...damage });
+    const stored = viaJson({ ...sitting(50), waited: 0, ...damage });
     expect(deadlineOf(readSitting(stored))).toBe(began + 180 * minuteMs);
   },
 );

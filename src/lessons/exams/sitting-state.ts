@@ -5,8 +5,7 @@ import { type ExtraTime, readExtraTime, withExtraTime } from './extra-time.ts';
 import { minutesFor } from './paper.ts';
 
 export const initialSitting = {
-  /** A sitting with extra time is stored in format 4 instead. */
-  format: 3,
+  format: 4,
   /** The IDs of the tasks. They are stored when the set-up begins to create objects. */
   tasks: [] as string[],
   /** Where each imported task came from, by task ID. */
@@ -31,11 +30,10 @@ export const initialSitting = {
 
 export type SittingState = typeof initialSitting;
 
-/** `granted` is the part of the stored `waited` that stands for the extra time, in ms. */
+/** Release 0.7 also counted the extra time in `waited`. `granted` is that part, in ms. */
 export type StoredSitting = Partial<SittingState> & { granted?: number };
 
 const minuteMs = 60_000;
-const yearMs = 365 * 24 * 60 * minuteMs;
 
 /** In minutes. Infinite for an untimed paper. */
 export const timeLimitOf = ({ tasks, extraTime }: SittingState): number =>
@@ -44,25 +42,11 @@ export const timeLimitOf = ({ tasks, extraTime }: SittingState): number =>
 /** When a paper ends by itself, in ms since the epoch. Infinite for an untimed paper. */
 export const deadlineOf = (state: SittingState): number => state.began + state.waited + timeLimitOf(state) * minuteMs;
 
-/**
- * Releases 0.5 and 0.6 check no format number and ignore `extraTime`, so they would end the paper at the standard time.
- * They do add `waited` to the deadline, so the extra time is stored as a part of it.
- */
-export function writeSitting(state: SittingState): StoredSitting {
-  if (!state.extraTime) return state;
-  const extraMinutes = timeLimitOf(state) - minutesFor(state.tasks.length);
-  const granted = Math.min(extraMinutes * minuteMs, yearMs);
-  return { ...state, format: 4, granted, waited: state.waited + granted };
-}
-
 /** A damaged duration would make the deadline NaN, and the paper would lose its timer. */
 const readDuration = (stored: number | undefined): number => (stored && Number.isFinite(stored) ? stored : 0);
 
 export function readSitting(stored: StoredSitting | null): SittingState {
   const { granted, ...state } = { ...initialSitting, ...stored };
-  const extraTime = readExtraTime(state.extraTime);
-  // A choice that this release does not know keeps its time in `waited`.
-  const grantedMs = extraTime ? readDuration(granted) : 0;
-  const waited = Math.max(0, readDuration(state.waited) - grantedMs);
-  return { ...state, extraTime, waited };
+  const waited = Math.max(0, readDuration(state.waited) - readDuration(granted));
+  return { ...state, extraTime: readExtraTime(state.extraTime), waited };
 }

@@ -18,10 +18,13 @@ import { loadEditorFiles } from '../state/files/load-files.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
 import { Layout } from '../state/layout.svelte.ts';
 import { pause } from '../state/page-time.ts';
+import { passReleaseGate } from './release-gate.ts';
 import { prepareForTranslation } from './translation/prepare.ts';
 import { Workspace } from './workspace.ts';
 
 export interface PageOptions {
+  /** The URL of the entry script, which identifies the release. */
+  script: string;
   kubectl: () => Promise<KubectlModule>;
   /** Starts the cluster. `small` selects hollow nodes, for phones. `replace` is called on a tab takeover. */
   start: (options: { small: boolean; replace: (cluster: Cluster) => void }) => Promise<Cluster>;
@@ -61,12 +64,22 @@ function offerToSkipFiles(target: Element): Promise<unknown> {
 }
 
 /** Builds the page into #app. Resolves once the cluster has been started (or has failed to; the page then says why). */
-export async function startPage({ kubectl, start, lessons }: PageOptions): Promise<void> {
+export async function startPage({ script, kubectl, start, lessons }: PageOptions): Promise<void> {
   const target = document.getElementById('app') ?? document.body;
   const { hash } = location;
   watchLoadFailures();
   const guarded = prepareForTranslation();
+  let allowLoadEvent = () => {};
+  const gatePassed = passReleaseGate(script, async () => {
+    allowLoadEvent();
+    const { default: OtherReleaseOpen } = await import('./OtherReleaseOpen.svelte');
+    await guarded();
+    new Layout().applyTheme();
+    target.replaceChildren();
+    mount(OtherReleaseOpen, { target });
+  });
   if (new URLSearchParams(location.search).has('board')) {
+    await gatePassed;
     await guarded();
     new Layout().applyTheme();
     target.replaceChildren();
@@ -76,12 +89,12 @@ export async function startPage({ kubectl, start, lessons }: PageOptions): Promi
     return;
   }
   // Scripts expect the synchronous drydock.files to work once the page has loaded, but IndexedDB is asynchronous.
-  const allowLoadEvent = delayLoadEvent();
+  allowLoadEvent = delayLoadEvent();
   const skipped = pause(slowStorageMs).then(() => {
     allowLoadEvent();
     return offerToSkipFiles(target);
   });
-  const sandboxChosen = enterLinkedLesson(lessons, skipped);
+  const sandboxChosen = gatePassed.then(() => enterLinkedLesson(lessons, skipped));
   const filesLoaded = sandboxChosen.then(() => loadEditorFiles(skipped));
   const mounted: Promise<Workspace> = filesLoaded.then(async (files) => {
     await guarded();

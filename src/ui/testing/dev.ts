@@ -40,6 +40,7 @@ const kubectlModule: KubectlModule = {
 };
 
 void startPage({
+  script: import.meta.url,
   kubectl: async () => kubectlModule,
   start: async () => cluster,
   lessons: {

@@ -36,12 +36,17 @@ export interface CourseFeatures {
 
 const pathsOf = ({ profile }: Setup) => ({ course: join(profile, 'cloud'), site: join(profile, 'site') });
 
-/** Exports the course and opens its site. Returns the output of the export. */
-async function publish(setup: Setup, command: string, work: (page: Page) => Promise<void>): Promise<string> {
+/** Exports the course and opens its site, which closes `oldTabs`. Returns the output of the export. */
+async function publish(
+  setup: Setup,
+  command: string,
+  oldTabs: Page[],
+  work: (page: Page) => Promise<void>,
+): Promise<string> {
   const { course, site } = pathsOf(setup);
   const output = drydock(command, 'export', site, `--course=${course}`, '--offline');
   await serving({ ...setup, build: site, command, host: courseHost, isClass: true }, async (url) => {
-    const page = await openTab(setup.browser, `${url}#lesson/course.campus-web/1`, phone);
+    const page = await openTab(setup.browser, `${url}#lesson/course.campus-web/1`, phone, oldTabs);
     await work(page);
     await page.close();
   });
@@ -64,7 +69,7 @@ export async function writeCourse(setup: Setup, command: string, features: Cours
     writeFileSync(join(course, 'campus-web', 'start', 'reset.txt'), 'kubectl delete pod client --ignore-not-found\n');
   }
   drydock(command, 'check', course, '--static', '--strict');
-  await publish(setup, command, async (page) => {
+  await publish(setup, command, [], async (page) => {
     await shell(page, 'kubectl apply -f campus-web.yaml && test -f edited && echo mine > edited');
     await shows(page, /wait for its pod. \(passed\)/);
     await setHash(page, '#exam/cka/final');
@@ -90,8 +95,13 @@ export async function writeCourse(setup: Setup, command: string, features: Cours
 export async function upgradeCourse(setup: Setup, { hasExtraTime }: CourseFeatures): Promise<void> {
   const { course, site } = pathsOf(setup);
   drydock(currentCommand, 'check', course, '--static', '--strict');
+  // The second tab follows the first, and takes over when that closes.
+  const oldTabs = await serving({ ...setup, build: site, host: courseHost }, async (url) => [
+    await openTab(setup.browser, url, phone),
+    await openTab(setup.browser, url, phone),
+  ]);
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
-  const output = await publish(setup, currentCommand, async (page) => {
+  const output = await publish(setup, currentCommand, oldTabs, async (page) => {
     await checkBuild(page, site);
     await shows(page, /wait for its pod. \(passed\)/);
     await shell(

@@ -7,6 +7,7 @@ import {
   checkStores,
   click,
   clickAndLoad,
+  desktop,
   expect,
   log,
   openLink,
@@ -37,36 +38,19 @@ async function writeProfile(page: Page, url: string): Promise<void> {
   await writeWork(page, 'aside');
   await openLink(page, url, 'main');
   await passFirstTask(page);
-  await shell(page, 'kubectl delete replicaset worker --ignore-not-found; echo original > shared.txt');
+  await shell(page, 'kubectl delete replicaset worker --ignore-not-found');
   await writeWork(page, 'main');
   await checkProgress(page, 'Lessons');
 }
 
-/** Both releases edit the same file after the migration. */
-async function editInBothTabs(old: Page, page: Page): Promise<void> {
-  await shell(page, 'cat shared.txt', 'original\n');
-  await shell(page, 'echo new tab >> shared.txt');
-  await old.bringToFront();
-  await shell(old, 'echo old tab > shared.txt; echo late > late.txt');
-  await expect.poll(() => legacyKeys(old)).toContain('drydock/file/late.txt');
-  await page.bringToFront();
-}
-
-/** In the current release. `old` is a tab of the old one, which stays open until the links have been opened. */
-async function checkProfile(page: Page, url: string, old?: Page): Promise<void> {
+/** In the current release. */
+async function checkProfile(page: Page, url: string): Promise<void> {
   for (const name of ['first', 'second', 'third']) await openLink(page, url, name);
   await checkProgress(page);
   log('opened three links; progress is intact');
-  if (old) {
-    await old.bringToFront();
-    await shell(old, 'kubectl exec db -- cat /db/data', 'main\n');
-    await old.close();
-    await page.bringToFront();
-  }
   await visit(page, url);
   await switchTo(page, 'My sandbox');
   await checkWork(page, 'main');
-  if (old) await shell(page, 'cat shared.txt shared.recovered.txt late.txt', 'original\nnew tab\nold tab\nlate\n');
   await switchTo(page, 'Previous sandbox');
   await checkWork(page, 'aside');
   await visit(page, `${url}?cluster=kubeadm`);
@@ -79,13 +63,14 @@ async function upgrade(setup: Setup, keepTab: boolean): Promise<void> {
   const openOld = async (url: string) => {
     const page = await openTab(setup.browser, url);
     await checkWork(page, 'main');
-    return page;
+    await shell(page, 'echo late > late.txt');
+    return [page];
   };
-  const old = keepTab ? await serving({ ...setup, build: setup.oldBuild }, openOld) : undefined;
+  const oldTabs = keepTab ? await serving({ ...setup, build: setup.oldBuild }, openOld) : [];
   await serving({ ...setup, build: setup.newBuild }, async (url) => {
-    const page = await openTab(setup.browser, url);
-    if (old) await editInBothTabs(old, page);
-    await checkProfile(page, url, old);
+    const page = await openTab(setup.browser, url, desktop, oldTabs);
+    if (keepTab) await shell(page, 'cat late.txt && rm late.txt', 'late\n');
+    await checkProfile(page, url);
   });
 }
 

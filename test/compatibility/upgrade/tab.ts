@@ -27,12 +27,24 @@ export async function visit(page: Page, url: string): Promise<void> {
   await loaded(page);
 }
 
-export async function openTab(browser: Browser, url: string, viewport = desktop): Promise<Page> {
+/** The new page must wait until the old release's tabs are closed, and then start by itself. */
+async function passGate(page: Page, url: string, oldTabs: Page[]): Promise<void> {
+  await page.goto(url);
+  for (const old of oldTabs) {
+    await shows(page, /Close the other Drydock tab/);
+    await old.close();
+  }
+  await expect.poll(() => page.evaluate(() => !!window.drydock?.cluster).catch(() => false)).toBe(true);
+  log("waited for the old release's tabs");
+}
+
+/** `oldTabs` are open tabs of the old release, which this closes. */
+export async function openTab(browser: Browser, url: string, viewport = desktop, oldTabs: Page[] = []): Promise<Page> {
   const page = await browser.newPage();
   page.setDefaultTimeout(timeout);
   page.on('dialog', (dialog) => void dialog.accept());
   await page.setViewport(viewport);
-  await visit(page, url);
+  await (oldTabs.length > 0 ? passGate(page, url, oldTabs) : visit(page, url));
   return page;
 }
 

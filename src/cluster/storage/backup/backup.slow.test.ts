@@ -307,8 +307,15 @@ test('unreadable sandboxes are named, keep their files and do not block the rest
   localStorage.setItem(`${invalid.id}/drydock/config`, '{"kind":"Other"}');
   localStorage.setItem('drydock/etcd', '{}');
   void navigator.locks.request('drydock/separate-exam', () => new Promise(() => {}));
-  const backup = await openBackup((await createBackup()).file);
-  expect(backup.warnings).toEqual([expect.stringContaining('external etcd'), expect.stringContaining('another tab')]);
+  const { transaction } = IDBDatabase.prototype;
+  const spy = vi.spyOn(IDBDatabase.prototype, 'transaction').mockImplementation(function (this: IDBDatabase, ...args) {
+    if (this.name.startsWith('drydock/separate-exam/etcd')) throw new DOMException('unreadable', 'UnknownError');
+    return transaction.apply(this, args);
+  });
+  const backup = await openBackup((await createBackup().finally(() => spy.mockRestore())).file);
+  expect(backup.warnings).toEqual(
+    ['external etcd', 'another tab', 'not its Kubernetes objects'].map((text) => expect.stringContaining(text)),
+  );
   stubBrowser();
   const onWarning = vi.fn();
   const { added } = await restoreBackup(backup, { onWarning });

@@ -4,11 +4,9 @@ import { sleep } from '../../../env/clock.ts';
 import { randomUuid } from '../../../env/random.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { systemRandom } from '../../../env/system-random.ts';
-import { hasPausableDisks } from '../../../env/worker/disk-pause.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { type LessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { diskOf } from '../names.ts';
 import { type ClusterState, readClusterState, readLocked } from '../sandbox-file/export.ts';
 import { readNodeDisks, readProcessDisks } from '../sandbox-file/process-disks.ts';
 import { withSandboxLock } from '../sandboxes/access.ts';
@@ -61,7 +59,6 @@ export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, les
   }).catch(async (error) => {
     if (isLocked) throw error;
     // The lock was not granted, so another tab runs the sandbox.
-    if (!(await hasPausableDisks(diskOf(sandbox.id)))) return readLocked(sandbox, options, () => withoutObjects(error));
     options.onWarning?.(
       'It is open in another tab, so the backup may lack the last two seconds of writes to its files.',
     );

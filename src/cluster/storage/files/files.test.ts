@@ -71,7 +71,7 @@ test('migrates each sandbox separately, also from two tabs at once', async () =>
     original,
     { 'a.yaml': 'preset' },
   ]);
-  expect(keysUnder('').sort()).toEqual(['drydock/file-open', 'drydock/files', 'separate-1/drydock/files']);
+  expect(keysUnder('').sort()).toEqual(['drydock/file-open', 'separate-1/drydock/files']);
 });
 
 test('a sandbox whose files were all deleted is not new', async () => {
@@ -124,14 +124,7 @@ test('edits are kept while IndexedDB is full', async () => {
   expect(await read()).toEqual({ 'a.yaml': 'edited', 'src/b': '\xff', '/tmp/c': '' });
 });
 
-test('keeps an edit that an old tab makes during the migration', async () => {
-  writeOld(legacy);
-  intercept = (operation) => operation === 'put' && writeOld({ 'file/a.yaml': 'typed' });
-  await read();
-  expect(await read()).toEqual({ ...original, 'a.recovered.yaml': 'typed' });
-});
-
-test('later edits in an old tab overwrite nothing, and reach an open page', async () => {
+test('files that reach localStorage after the migration overwrite nothing', async () => {
   writeOld(legacy);
   const { tree } = await loadPage();
   tree.writeFile(pathOf('a.yaml'), 'new tab');

@@ -38,8 +38,6 @@ async function open(id: string): Promise<Omit<SandboxFiles, 'isNew'> & { close()
 async function openCurrent(): Promise<SandboxFiles> {
   const { id } = currentSandbox;
   const opened = await open(id).catch((error) => fallBack(id, error));
-  // Collects edits from a tab of an earlier release. On `storage` events, each keystroke there would become a file.
-  if (!opened.error) globalThis.addEventListener?.('focus', () => migrate(id));
   return { ...opened, isNew: opened.tree.usage().files === 0 && !hasSetting('files', id) };
 }
 

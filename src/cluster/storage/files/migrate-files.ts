@@ -1,7 +1,7 @@
-// Moves a sandbox's files from localStorage to its file system. A tab of an earlier release may write more at any time.
+// Moves a sandbox's files from localStorage to its file system.
 //
 // Invariants: a key is removed only after its content has been read back from IndexedDB; an interrupted run can be
-// repeated. No file is overwritten, because such a tab no longer lists migrated files and may reuse their names.
+// repeated; no file is overwritten.
 
 import { FileError } from '../../../files/file-system.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
@@ -18,20 +18,10 @@ async function withStoredTree<T>(id: string, work: (tree: FileTree) => Promise<T
   return work(tree).finally(() => tree.close());
 }
 
-function removeMigrated(id: string, settings: Record<string, string>): void {
-  const names = Object.keys(settings).map((key) =>
-    key.slice((key.startsWith(textPrefix) ? textPrefix : binaryPrefix).length),
-  );
-  for (const name of new Set(names)) {
-    // The text goes first: without its bytes, it would be migrated again as a different file.
-    const keys = [textPrefix + name, binaryPrefix + name];
-    const isUnchanged = keys.every((key) => siteStorage.getItem(scopedKey(key, id)) === (settings[key] ?? null));
-    if (!isUnchanged) continue;
-    for (const key of keys) siteStorage.removeItem(scopedKey(key, id));
-  }
-  // Without this key, an earlier release would create its sample files again.
-  const order = scopedKey('drydock/files', id);
-  if (siteStorage.getItem(order) === null) siteStorage.setItem(order, '[]');
+function removeMigrated(id: string, keys: string[]): void {
+  // The texts go first: without its bytes, one would be migrated again as a different file.
+  for (const prefix of [textPrefix, binaryPrefix])
+    for (const key of keys) if (key.startsWith(prefix)) siteStorage.removeItem(scopedKey(key, id));
 }
 
 /**
@@ -51,7 +41,7 @@ export async function migrateFiles(id: string): Promise<void> {
         if (!sameBytes(tree.readFile(path), content)) throw new FileError('EIO', path);
     });
     try {
-      removeMigrated(id, settings);
+      removeMigrated(id, Object.keys(settings));
     } catch {
       // The next run removes the rest.
     }

@@ -1,7 +1,7 @@
 // Stores the learner's imported lessons in IndexedDB.
 //
-// Earlier releases kept whole collections in localStorage, and a tab of one may write them at any time. They are part
-// of every read, and leave localStorage only after the transaction that holds them has committed.
+// Earlier releases kept whole collections in localStorage. They leave it only after the transaction that holds them has
+// committed, and are part of every read until then.
 
 import type { DBSchema } from 'idb';
 import { attempt } from '../../../lib/errors.ts';
@@ -51,8 +51,7 @@ function legacyCollections(): Settings {
 
 function removeLegacy(collections: Settings): void {
   for (const [key, text] of Object.entries(collections)) {
-    if (siteStorage.getItem(key) !== text) continue;
-    // The name stays: it is the source of the progress that an old tab writes.
+    // The name stays: it is the source of the progress that `upgradeProgress` has yet to convert.
     if (key === openCollectionKey) siteStorage.setItem(key, JSON.stringify({ ...JSON.parse(text), texts: {} }));
     else siteStorage.removeItem(key);
   }

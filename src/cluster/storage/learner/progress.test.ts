@@ -138,7 +138,7 @@ test("a file's lessons arrive without its progress", async () => {
   expect(read('lesson-state/b', 'new/').passed).toEqual(['x']);
 });
 
-test('an old tab adds to the migrated progress', async () => {
+test('progress in the old format adds to the migrated progress', async () => {
   store(released);
   await progressSettings();
   store({ 'lesson/~a': passed('later') });

@@ -117,7 +117,7 @@ function upgradeRecords(): void {
   }
 }
 
-/** Converts the formats and keys of earlier releases, which an old tab may write at any time. */
+/** Converts the formats and keys of earlier releases. */
 export function upgradeProgress(): void {
   try {
     upgradeRecords();

@@ -42,7 +42,7 @@ export interface Sandbox {
   previous?: string | undefined;
 }
 
-/** Format 1 has a key per slot here. A tab that still runs it spares every cluster that such a key names. */
+/** Followed by a sandbox's ID or, in format 1, by a slot. */
 export const entryPrefix = 'drydock-clusters/';
 /** The entry of a sandbox that is being written or deleted. Short, so that deleting works when storage is full. */
 const unlisted = 'null';
@@ -70,7 +70,7 @@ function readEntry(key: string): Sandbox | undefined {
   const stored = attempt(() => JSON.parse(read(entryPrefix + key) ?? ''));
   const { name, format: _, disposableAs, ...entry } = stored ?? {};
   if (typeof name !== 'string') return undefined;
-  // The mark names the title, so that a rename clears it even in a tab of a release that does not know the mark.
+  // The mark names the title, and lapses with it.
   if (disposableAs && disposableAs === entry.title) entry.disposable = true;
   const isSlotOfFormat1 = name !== key;
   return withMark({ ...defaults(name), ...entry, ...(isSlotOfFormat1 && { slot: key, isolated: true }) });

@@ -1,7 +1,7 @@
 // Turns the sandbox that storage format 1 set aside into a listed one. The other sandboxes of that format stay where
 // they are (list.ts), apart from their files (files/files.ts).
 //
-// Invariant: the old copy is deleted only after the new one was read back, and never while an old tab may use it.
+// Invariant: the old copy is deleted only after the new one was read back.
 
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { deleteIndexedDbDisks } from '../../../env/worker/indexeddb-disk.ts';
@@ -21,7 +21,6 @@ import {
 import { type SandboxContent, sizeOfData } from '../sandbox-file/sandbox-file.ts';
 import { entriesOf } from '../sandbox-file/sandbox-files.ts';
 import { siteStorage } from '../site/site-storage.ts';
-import { ifIdle, running } from './access.ts';
 import { hasSettingIn, wasImported } from './earlier-imports.ts';
 import { findSandbox, listSandboxes, type Sandbox, writeEntry } from './list.ts';
 import { readSetAside } from './set-aside.ts';
@@ -46,7 +45,9 @@ async function migrate(): Promise<void> {
   const [migrated, time] = siteStorage.getItem(migratedKey)?.split(' ') ?? [];
   if (migrated === source) {
     if (wallNow() - Number(time) < retention) return;
-    return running.has(firstId) ? deleteOldCopy(bytes) : ifIdle(firstId, () => deleteOldCopy(bytes));
+    const inUse = findSandbox(firstId) && volumesOf(firstId, siteStorage.getItem(volumeSetKey));
+    if (aside.volumes !== inUse) await deleteIndexedDbDisks(aside.volumes);
+    return aside.remove();
   }
 
   const fill = async (sandbox: Sandbox) => {
@@ -90,13 +91,4 @@ async function matches(sandbox: Sandbox, original: SandboxContent, volumes: Expo
       return !expected || (actual !== undefined && sameBytes(expected, actual));
     })
   );
-}
-
-/** The caller holds the first sandbox's lock. */
-async function deleteOldCopy(migrated: Uint8Array): Promise<void> {
-  const aside = await readSetAside();
-  if (!aside || !sameBytes(aside.bytes, migrated)) return;
-  const inUse = findSandbox(firstId) && volumesOf(firstId, siteStorage.getItem(volumeSetKey));
-  if (aside.volumes !== inUse) await deleteIndexedDbDisks(aside.volumes);
-  await aside.remove();
 }

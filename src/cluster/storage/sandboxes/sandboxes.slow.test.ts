@@ -171,7 +171,7 @@ describe('sandboxes', () => {
     await writeOldSandbox('main');
   });
 
-  test('a file includes edits of an old tab that are not migrated for lack of space', async () => {
+  test('a file includes files in localStorage that are not migrated for lack of space', async () => {
     await exportSandbox('drydock');
     localStorage.setItem('drydock/file/late.txt', '"late"');
     const put = vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
@@ -263,16 +263,12 @@ describe('sandboxes', () => {
     expect(listSandboxes().filter(({ disposable }) => disposable)).toEqual([untouched]);
   });
 
-  test('what an old tab replaces stays listed, and what it adds is picked up', async () => {
+  test('what format 1 stores after a migration is converted by the next, and replaces nothing', async () => {
     await writeOldSandbox('a', 'lesson');
     await writeSetAside('b');
     await migrate();
     await writeOldSandbox('c', 'lesson');
     await writeSetAside('d');
-    // An old tab deletes the clusters that none of these keys names.
-    expect(keysUnder('drydock-clusters/').map((key) => JSON.parse(localStorage.getItem(key) ?? '').name)).toContain(
-      'separate-a',
-    );
     await migrate();
     expect(await markers()).toEqual(['a', 'b', 'c', 'd', 'main']);
   });

@@ -52,7 +52,7 @@ export function heldValue(name: string): string | undefined {
   if (!entry) return undefined;
   const stored = localStorage.getItem(name);
   if (stored === null || stored === entry.replaces) return entry.value;
-  // A tab of an earlier release cannot see held progress, so its newer record may lack passes.
+  // The newer record may have been written without knowledge of the held one, and lack its passes.
   if (!name.startsWith(`${sitePrefix}drydock/lesson/`)) return undefined;
   return JSON.stringify(combineProgress(parseProgress(entry.value), parseProgress(stored)));
 }

@@ -21,7 +21,7 @@ import { type ExamName, examNames } from '../../../lessons/exams/curricula.ts';
 import type { ExtraTime } from '../../../lessons/exams/extra-time.ts';
 import { clusterFor } from '../../../lessons/exams/paper.ts';
 import { formatPaperId, isPractice, type PaperId, paperTitle, parsePaperId } from '../../../lessons/exams/paper-id.ts';
-import { initialSitting, type StoredSitting, writeSitting } from '../../../lessons/exams/sitting-state.ts';
+import { initialSitting, type StoredSitting } from '../../../lessons/exams/sitting-state.ts';
 import { taskSets } from '../../../lessons/exams/task-sets.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
 import { type Imports, readImported } from '../../../lessons/format/imported.ts';
@@ -62,8 +62,7 @@ export async function createExamSandbox(
   const taskTitle = tasks[0]?.title;
   const owner = formatPaperId(paper);
   const title = isPractice(paper) && taskTitle ? `${paperTitle(paper)}: ${taskTitle}` : paperTitle(paper);
-  const settings =
-    extraTime && !isPractice(paper) ? { [sittingKey]: writeSitting({ ...initialSitting, extraTime }) } : {};
+  const settings = extraTime && !isPractice(paper) ? { [sittingKey]: { ...initialSitting, extraTime } } : {};
   const foreign = isImportedId(paper.selection);
   return (await createSandbox({ title, config, settings, owner, slot: lessonSlot, foreign, disposable: true })).id;
 }

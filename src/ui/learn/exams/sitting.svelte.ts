@@ -32,7 +32,6 @@ import {
   readSitting,
   type SittingState,
   timeLimitOf,
-  writeSitting,
 } from '../../../lessons/exams/sitting-state.ts';
 import { solutionOf } from '../../../lessons/exams/solution.ts';
 import { drawPaper, tasksOfSitting } from '../../../lessons/exams/task-sets.ts';
@@ -153,7 +152,7 @@ export class Sitting {
 
   /** Returns false if storage refused the write. A read-only tab writes nothing. */
   #saveState(): boolean {
-    return this.#page.connection.readOnly || writeStored(sittingKey, writeSitting(this.state));
+    return this.#page.connection.readOnly || writeStored(sittingKey, this.state);
   }
 
   async #loadTasks(): Promise<void> {
