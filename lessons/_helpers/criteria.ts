@@ -9,12 +9,11 @@ import { compareQuantity } from '../../src/api/quantity.ts';
 import { resources } from '../../src/api/resources.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
 import { isControlledBy } from '../../src/client/controller/owner-references.ts';
-import { type Token, tokenize } from '../../src/command/shell-words.ts';
 import { cleanPath, isWithin } from '../../src/files/path.ts';
 import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { attempt } from '../../src/lib/errors.ts';
 import { isObject } from '../../src/lib/is-object.ts';
+import { executes } from './executes.ts';
 
 class Unmet extends Error {}
 
@@ -53,35 +52,6 @@ export const sameQuantity = (what: string, found: string | number | undefined, w
 export const sameImage = ({ name, image }: Pick<api.Container, 'name' | 'image'>, wanted: string | undefined): void =>
   same(`The image of the container ${name}`, image?.replace(/^(docker\.io\/)?(library\/)?/, ''), wanted);
 
-/** `-c`, alone or combined as in `-ec`. */
-const scriptFlag = /^-[a-z]*c[a-z]*$/;
-const shellProgram = /^(\S*\/)?(sh|ash|bash)$/;
-
-// These patterns match the format of `commandsOf`.
-const commandSeparator = /^(?:;|&&|"&")\n/m;
-/** The keywords, wrappers and directory before a program's name, including its opening quote. */
-const programPrefix = /^("(exec|do|then|(\/bin\/)?busybox)"\n)*"((\/usr)?\/bin\/)?/;
-const betweenEchoArguments = /(?<!^"echo)"\n"/g;
-const optionsAndStderrRedirections = /^(("[-+].*|2>&1|2>\n.*)\n)*$/;
-
-/** The simple commands of a script, one token per line. Words are in JSON, which distinguishes them from operators. */
-function commandsOf(tokens: Token[]): string[] {
-  const lines = tokens.map((token) => ('word' in token ? JSON.stringify(token.word) : token.operator));
-  return `${lines.join('\n')}\n`
-    .split(commandSeparator)
-    .map((command) => command.replace(programPrefix, '"'))
-    .map((command) => (command.startsWith('"echo"\n') ? command.replace(betweenEchoArguments, ' ') : command));
-}
-
-/** The tokens of the script that a command line passes to a shell, or else its own words. */
-function executedTokens(words: string[]): Token[] {
-  const flagIndex = words.findIndex((word) => scriptFlag.test(word));
-  const isScript = flagIndex > 0 && words.slice(0, flagIndex).some((word) => shellProgram.test(word));
-  if (!isScript) return words.map((word) => ({ word, quoted: true }));
-  const script = words.slice(flagIndex).find((word) => !word.startsWith('-')) ?? '';
-  return attempt(() => tokenize(script)) ?? [];
-}
-
 /**
  * Asserts that a container runs a command, however it is quoted or split between `command` and `args`. Shell syntax
  * needs a shell. Options and a redirection of stderr may follow the command.
@@ -92,15 +62,7 @@ export function runs(
   what = `The container ${name}`,
 ): void {
   const words = [...command, ...args];
-  const executed = commandsOf(executedTokens(words));
-  const isExecuted = (required: string) =>
-    executed.some(
-      (each) => each.startsWith(required) && optionsAndStderrRedirections.test(each.slice(required.length)),
-    );
-  must(
-    commandsOf(tokenize(wanted)).every(isExecuted),
-    `${what} has the command ${JSON.stringify(words)}, which does not run: ${wanted}`,
-  );
+  must(executes(words, wanted), `${what} has the command ${JSON.stringify(words)}, which does not run: ${wanted}`);
 }
 
 interface Kinds {

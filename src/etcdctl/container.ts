@@ -1,10 +1,11 @@
 // Runs etcdctl or etcdutl for `kubectl exec` in etcd's static pod, with the container's files and variables.
 
-import { tokenize } from '../command/shell-words.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import { executableName } from '../cri/hosted-exec.ts';
 import type { NodeFiles } from '../cri/node-files.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
+import { attempt } from '../lib/errors.ts';
+import { shellSplit } from '../lib/shell-commands.ts';
 import { badFeature } from './errors.ts';
 import type { EtcdctlIo } from './io.ts';
 import { runEtcdctl, versionText } from './run.ts';
@@ -18,13 +19,9 @@ const trailingSlashExceptRoot = /(?<=.)\/$/;
 /** Unwraps `sh -c "NAME=VALUE etcdctl ..."` and `env NAME=VALUE etcdctl ...`. */
 function parseCommand({ command, env: inherited }: ContainerHost) {
   const env = { ...inherited };
-  const wordsOf = (script: string) =>
-    tokenize(script.trim(), (name) => env[name] ?? '').map((token) => {
-      if ('operator' in token) throw unsupported();
-      return token.word;
-    });
   const isShellScript = command[1] === '-c' && executableName(command).endsWith('sh');
-  const words = isShellScript ? wordsOf(command[2] ?? '') : [...command];
+  const words = isShellScript ? attempt(() => shellSplit(command[2] ?? '', env)) : [...command];
+  if (!words) throw unsupported();
   if (executableName(words) === 'env') words.shift();
   while (assignment.test(words[0] ?? '')) {
     const [name = '', ...value] = words.shift()!.split('=');

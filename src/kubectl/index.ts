@@ -6,7 +6,6 @@
 import type { ExportedManifests } from './export/manifests.ts';
 import type { KubectlIo } from './io.ts';
 
-export { shellSplit } from '../command/shell-words.ts';
 export type { KubectlFiles, KubectlIo, KubectlTty } from './io.ts';
 export { createKubeconfig, type Kubeconfig, type KubeconfigStore } from './kubeconfig.ts';
 export { runKubectl } from './run.ts';

@@ -2,10 +2,10 @@
 
 import { CliError } from '../command/errors.ts';
 import type { FlagSpec } from '../command/flags.ts';
-import { shellSplit } from '../command/shell-words.ts';
 import { descend, firstWord, suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
 import { interruptedExitCode } from '../lib/exit-codes.ts';
+import { shellSplit } from '../lib/shell-commands.ts';
 import { addonHints } from './advice/addon-hints.ts';
 import { type Command, execute, loadHelp } from './cli/command.ts';
 import { renderError } from './cli/errors.ts';

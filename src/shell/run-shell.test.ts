@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { shellSplit } from '../command/shell-words.ts';
 import { TextFiles } from '../files/testing/text-files.ts';
 import { createKubeconfig } from '../kubectl/kubeconfig.ts';
 import type { ShellIo } from './command.ts';
@@ -76,22 +75,6 @@ test('watch accepts combined flags', async () => {
   await expect.poll(() => shown.out).toBe('ok\n');
   stop.abort();
   await done;
-});
-
-describe('words', () => {
-  test.each([
-    [`get pods -l 'a in (b, c)'`, ['get', 'pods', '-l', 'a in (b, c)']],
-    [`patch x -p "{\\"a\\": 1}"`, ['patch', 'x', '-p', '{"a": 1}']],
-    [`a\\ b ''`, ['a b', '']],
-    [`echo x # comment`, ['echo', 'x']],
-    [`-o jsonpath='{.a}'`, ['-o', 'jsonpath={.a}']],
-  ])('%s', (line, words) => {
-    expect(shellSplit(line)).toEqual(words);
-  });
-
-  test('an open quote is refused', () => {
-    expect(() => shellSplit(`echo 'x`)).toThrow('unexpected EOF');
-  });
 });
 
 describe('lines', () => {

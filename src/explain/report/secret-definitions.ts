@@ -71,6 +71,7 @@ function valuesInJson(text: string): Span[] {
   return spans;
 }
 
+// Not the shell's parser: the command may be anywhere in prose, a log or a truncated line, and must still be redacted.
 const createSecret = /\b(?<lead>create (?:\S+ ){0,2}secret )(?<args>(?:'[^']*'|\\\n|[^\n|;&]){1,5000})/g;
 const shellWord = /(?:'[^']*'|"[^"]*"|\\.|[^\s\\])+/g;
 const flagWithOtherValue = /^(?:-[no]|--(?:namespace|output|type|context|from-file|from-env-file))$/;

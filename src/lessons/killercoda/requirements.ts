@@ -1,9 +1,10 @@
 // Finds the commands, images, downloads and installers that a scenario needs, without running it. Names that are
 // computed at run time are not found.
 
-import { parse } from 'unbash';
 import { describeInstaller, findInstaller, isKnownRepository } from '../../addons/installer-registry.ts';
+import { attempt } from '../../lib/errors.ts';
 import { isUnder, scenarioDomains } from '../../lib/http/restricted-egress.ts';
+import { nodesOf, wordsOf } from '../../lib/shell-commands.ts';
 import type { Lesson } from '../format/format.ts';
 import { scriptsOf } from './scenario.ts';
 import { codeOf, isShell, textOf } from './text.ts';
@@ -25,12 +26,6 @@ export interface Requirements {
   installers: string[];
 }
 
-interface SyntaxNode {
-  type?: string;
-  name?: { value?: string };
-  suffix?: { value?: string }[];
-}
-
 const wrappers = /^(sudo|nohup|time|timeout|env|exec|watch)$/;
 const flagNumberOrAssignment = /^[-\d]|=/;
 
@@ -49,21 +44,13 @@ function withoutWrappers(words: string[]): string[] {
 function scan(scripts: readonly string[]): { commands: string[][]; defined: Set<string> } {
   const commands: string[][] = [];
   const defined = new Set<string>();
-  const visit = (_: string, node: SyntaxNode | null) => {
-    if (node?.type === 'Function') defined.add(node.name?.value ?? '');
-    if (node?.type !== 'Command' || !node.name) return node;
-    const words = [node.name, ...(node.suffix ?? [])].map(({ value = '' }) => value);
+  // A script that is too deeply nested is skipped. The shell reports this when it runs the script.
+  for (const node of scripts.flatMap((script) => attempt(() => nodesOf(script)) ?? [])) {
+    if (node.type === 'Function') defined.add(node.name.value);
+    if (node.type !== 'Command' || !node.name) continue;
+    const words = wordsOf(node);
     if (words[0] === 'alias') defined.add(words[1]?.split('=')[0] ?? '');
     commands.push(withoutWrappers(words));
-    return node;
-  };
-  for (const script of scripts) {
-    try {
-      // Serializing also visits the substitutions in words, which the parser computes lazily.
-      JSON.stringify(parse(script), visit);
-    } catch {
-      // Too deeply nested. The shell reports this when it runs the script.
-    }
   }
   return { commands, defined };
 }

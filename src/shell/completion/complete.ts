@@ -3,9 +3,9 @@
 import { positionIn } from '../../command/complete.ts';
 import { flagList } from '../../command/flags.ts';
 import { scan } from '../../command/scan.ts';
-import { shellSplit } from '../../command/shell-words.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { kubectlTree } from '../../kubectl/cli/complete.ts';
+import { commandsOf, wordsOf } from '../../lib/shell-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { connect } from '../commands/ssh/connection.ts';
 import { nodeFileSystem } from '../commands/ssh/node-file-system.ts';
@@ -45,7 +45,13 @@ const tokenPattern = new RegExp(
   'g',
 );
 
-/** Splits an unfinished line. An open quote is skipped, so that `ssh NODE 'COMMAND` completes. */
+/** As an argument, the word cannot be taken for a keyword or an assignment. */
+const unquoted = (word: string): string => commandsOf(`: ${word}`).flatMap(wordsOf)[1] ?? '';
+
+/**
+ * Splits an unfinished line. The shell's parser cannot do this: it takes an open quote for one word, whereas here it is
+ * skipped, so that `ssh NODE 'COMMAND` completes.
+ */
 function lastCommand(line: string) {
   const outer: string[][] = [];
   let words: string[] = [];
@@ -58,7 +64,7 @@ function lastCommand(line: string) {
     if (word && match.index + word.length === line.length) typed = word;
     else if (redirection) redirected = true;
     else if (word) {
-      if (!redirected) words.push(...shellSplit(word));
+      if (!redirected) words.push(unquoted(word));
       redirected = false;
     } else if (/['"\\]/.test(token)) quoted = true;
     else {
@@ -131,7 +137,7 @@ async function candidatesFor(
 /** A lookup that fails or times out offers nothing. */
 export async function complete(line: string, run: CommandContext): Promise<Completion> {
   const { words, typed, redirected, quoted } = lastCommand(line);
-  const [word = ''] = shellSplit(typed);
+  const word = unquoted(typed);
   const found = await (redirected ? paths(word, run) : candidatesFor(words, word, run)).catch(() => []);
   const escaped = (text: string) => (quoted ? text : text.replace(shellSpecials, '\\$&'));
   const candidates = [...new Set(found)]

@@ -7,9 +7,9 @@ import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import { condaProgram } from '../../../src/api/testing/conda.ts';
-import { shellSplit } from '../../../src/command/shell-words.ts';
 import { home } from '../../../src/files/path.ts';
 import { openTerminal, type Result } from '../../../src/helm/testing/terminal.ts';
+import { shellSplit } from '../../../src/lib/shell-commands.ts';
 
 export const compose = condaProgram('docker-compose', 'docker-compose', '5.5.1');
 

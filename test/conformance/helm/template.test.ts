@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { findHelm, openTerminal, outputOf, runRealHelm } from '../../../src/helm/testing/terminal.ts';
-import { shellSplit } from '../../../src/kubectl/index.ts';
+import { shellSplit } from '../../../src/lib/shell-commands.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 
 const helm = findHelm();

@@ -150,7 +150,7 @@ export const objectChapters: Record<string, Step[]> = {
     },
     fails('get nothing', 'error: the server doesn\'t have a resource type "nothing"'),
     fails('create deployment UPPER --image=x', 'Invalid value: "UPPER"'),
-    fails('get pods -l a=(', /unable to parse requirement|found/),
+    fails("get pods -l 'a=('", /unable to parse requirement|found/),
   ],
   'a deployment': [
     feed('apply -f -', deployment(2), 'deployment.apps/site created'),

@@ -11,7 +11,8 @@ import { ScaledClock } from '../../../src/env/scaled-clock.ts';
 import { Simulation } from '../../../src/env/simulated/simulation.ts';
 import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
 import { TextFiles } from '../../../src/files/testing/text-files.ts';
-import { createKubeconfig, runKubectl, shellSplit } from '../../../src/kubectl/index.ts';
+import { createKubeconfig, runKubectl } from '../../../src/kubectl/index.ts';
+import { shellSplit } from '../../../src/lib/shell-commands.ts';
 import type { ShellIo } from '../../../src/shell/command.ts';
 
 export interface Ran {

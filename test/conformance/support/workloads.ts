@@ -3,7 +3,8 @@
 import { expect } from 'vitest';
 import { ScaledClock } from '../../../src/env/scaled-clock.ts';
 import { memoryFiles } from '../../../src/files/memory-files.ts';
-import { createKubeconfig, runKubectl, shellSplit } from '../../../src/kubectl/index.ts';
+import { createKubeconfig, runKubectl } from '../../../src/kubectl/index.ts';
+import { shellSplit } from '../../../src/lib/shell-commands.ts';
 import type { Cluster } from './cluster.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind

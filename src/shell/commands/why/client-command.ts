@@ -2,8 +2,7 @@
 
 import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
-import { shellSplit } from '../../../command/shell-words.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { commandsOf, wordsOf } from '../../../lib/shell-commands.ts';
 import { curlFlags } from '../curl/options.ts';
 
 export interface ClientCommand {
@@ -22,8 +21,6 @@ const bodyFlag = /^(?:data|json|form|post|body)/;
 const forwardedFlags = ['header', 'resolve', 'connect-to', 'user', 'user-agent'];
 
 const clientPath = /^(?:.*\/)?(?:curl|wget)$/;
-/** A call in a script. Its arguments end at an unquoted operator or redirection. */
-const call = /\b(?<program>curl|wget) (?<args>(?:'[^']*'|"[^"]*"|(?!\d?>)[^;&|\n'"()<>])*)/g;
 const afterPrompt = /[#$] (?<typed>.*)/;
 const shellExpansion = /[$`]/;
 
@@ -60,22 +57,20 @@ function parse(program: string, words: string[]): ClientCommand | undefined {
   return { url, method, options, isRepeatable: method === 'GET' && !implied && !hasConfig };
 }
 
+/** Finds the client after a wrapper such as `timeout`, or in the script of `sh -c`. */
+function requestsIn(words: readonly string[]): (ClientCommand | undefined)[] {
+  const index = words.findIndex((word) => clientPath.test(word));
+  if (index >= 0) return [parse(words[index]!.endsWith('curl') ? 'curl' : 'wget', words.slice(index + 1))];
+  const scriptFlag = words.findIndex((word) => /^-[a-z]*c$/.test(word));
+  return scriptFlag > 0 ? requestsInScript(words[scriptFlag + 1] ?? '') : [];
+}
+
+const requestsInScript = (script: string) => commandsOf(script).map(wordsOf).flatMap(requestsIn);
+
 /** The requests in a command line or, for an interactive shell, in what the terminal showed. Oldest first. */
 export function clientCommands(command: readonly string[], screen: string): (ClientCommand | undefined)[] {
-  for (const [index, word] of command.entries()) {
-    if (!clientPath.test(word)) continue;
-    const program = word.endsWith('curl') ? 'curl' : 'wget';
-    return [parse(program, command.slice(index + 1))];
-  }
-
-  let calls = [...command.join('\n').matchAll(call)];
-  if (calls.length === 0) {
-    const typed = screen.split('\n').flatMap((line) => afterPrompt.exec(line)?.groups?.typed ?? []);
-    calls = [...typed.join('\n').matchAll(call)];
-  }
-  return calls.map(({ groups }) => {
-    const { program = '', args = '' } = groups ?? {};
-    const words = attempt(() => shellSplit(args)) ?? [];
-    return parse(program, words);
-  });
+  const requests = requestsIn(command);
+  if (requests.length > 0) return requests;
+  const typed = screen.split('\n').flatMap((line) => afterPrompt.exec(line)?.groups?.typed ?? []);
+  return typed.flatMap(requestsInScript);
 }

@@ -8,6 +8,7 @@ test.each([
   ['sleep 1d', ['/bin/sh', '-ec', '--', 'echo started\nexec sleep "1d"\n']],
   ['sleep 1d', ['sh', '-c', 'sleep 1d 2>/dev/null & wait']],
   ['date', ['date', '-u']],
+  ['date', ['sh', '-c', 'while true; do date; sleep 1; done']],
   ['echo batch done', ['echo', 'batch done']],
   ['echo a > /b', ['sh', '-c', "mkdir -p / && echo 'a'>/b;"]],
 ])('%s is run by %j', (wanted, command) => {
@@ -21,6 +22,8 @@ test.each([
   ['date', ['sh', '-c', '# date']],
   ['date', ['sh', '-c', 'date > /dev/null']],
   ['date', ['sh', '-c', 'date "']],
+  ['date', ['sh', '-c', 'true || date']],
+  ['date', ['sh', '-c', 'date | wc']],
   ['sleep 1d', ['sleep 1d']],
   ['sleep 1d', ['sh', '-c', 'sleep', '1d']],
   ['echo a > /b', ['echo', 'a', '>', '/b']],
