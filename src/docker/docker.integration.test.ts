@@ -82,7 +82,7 @@ CMD ["./start.sh"]`,
 
   test("a Linux node's links and attributes work through the shell's file system", async () => {
     const files = nodeFileSystem(connectNode(cluster.cluster, 'node-1'));
-    await files.write('d/a', 'x');
+    await files.write('d/a', 'x', { parents: true });
     await files.rename('d/a', 'd/b');
     await files.link('d/b', 'd/c');
     await files.symlink('c', 'd/l');

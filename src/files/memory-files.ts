@@ -1,6 +1,7 @@
 // A temporary file system, for the scripts of lessons and for tests.
 
 import { FileTree } from './file-tree.ts';
+import { scriptMode } from './mode.ts';
 import { home, pathOf } from './path.ts';
 import { type ShellFiles, shellFilesOf } from './shell-files.ts';
 
@@ -8,6 +9,7 @@ import { type ShellFiles, shellFilesOf } from './shell-files.ts';
 export function memoryFiles(contents: Record<string, string | Uint8Array> = {}): ShellFiles {
   const tree = new FileTree();
   tree.mkdir(home, { recursive: true });
-  for (const [name, content] of Object.entries(contents)) tree.writeFile(pathOf(name), content, { parents: true });
+  for (const [name, content] of Object.entries(contents))
+    tree.writeFile(pathOf(name), content, { parents: true, ...scriptMode(content) });
   return shellFilesOf(tree);
 }

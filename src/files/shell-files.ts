@@ -50,8 +50,8 @@ export interface ShellFiles extends AsyncFileSystem {
   read(name: string): Promise<Uint8Array | undefined>;
   /** The names in a directory, with "/" after those of directories. Undefined if there is no such directory. */
   list(directory: string, options?: { recursive?: boolean }): Promise<string[] | undefined>;
-  /** Creates missing parents, and resolves when the file is stored. An error's message names the file. */
-  write(name: string, content: Content, options?: { mode?: number }): Promise<void>;
+  /** Resolves when the file is stored. `parents` creates missing directories. An error's message names the file. */
+  write(name: string, content: Content, options?: { mode?: number; parents?: boolean }): Promise<void>;
 }
 
 /** For `catch`: gives undefined if a path does not lead to a file of the expected type. */
@@ -92,11 +92,11 @@ export function inFolder(fs: AsyncFileSystem, folder: string): ShellFiles {
       });
       return names && Promise.all(names);
     },
-    async write(name, content, options) {
+    async write(name, content, { parents = false, ...options } = {}) {
       const path = at(name);
       try {
         await fs.writeFile(path, content, options).catch(async (error) => {
-          if (error.code !== 'ENOENT' || lacksFileName.test(path)) throw error;
+          if (error.code !== 'ENOENT' || !parents || lacksFileName.test(path)) throw error;
           await fs.mkdir(dirname(path), { recursive: true });
           await fs.writeFile(path, content, options);
         });

@@ -32,8 +32,13 @@ export async function readFile(io: HelmIo, path: string): Promise<Uint8Array | u
   return content === undefined ? undefined : toBytes(content);
 }
 
-export async function writeFile(io: HelmIo, path: string, content: string | Uint8Array): Promise<void> {
+export async function writeFile(
+  io: HelmIo,
+  path: string,
+  content: string | Uint8Array,
+  { parents = true } = {},
+): Promise<void> {
   if (!io.files.write) throw new Error(`open ${path}: read-only file system`);
   await io.pause();
-  await io.files.write(path, content);
+  await io.files.write(path, content, { parents });
 }

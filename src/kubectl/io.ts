@@ -13,8 +13,8 @@ export interface KubectlFiles {
   read(name: string): Promise<string | Uint8Array | undefined>;
   /** The names in a directory, with "/" after those of directories. Undefined if there is no such directory. */
   list(directory: string, options?: { recursive?: boolean }): Promise<string[] | undefined>;
-  /** Creates or replaces a file, and missing parents. Resolves when it is stored. */
-  write?(name: string, content: string | Uint8Array, options?: { mode?: number }): Promise<void>;
+  /** Creates or replaces a file, and with `parents` its directories. Resolves when it is stored. */
+  write?(name: string, content: string | Uint8Array, options?: { mode?: number; parents?: boolean }): Promise<void>;
   remove?(name: string): Promise<void>;
   mkdir?(name: string, options: { recursive: true }): Promise<void>;
   stat?(name: string): Promise<{ mode: number } | undefined>;

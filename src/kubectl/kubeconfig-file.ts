@@ -126,7 +126,7 @@ export async function openKubeconfig(
     for (const { path, value, original } of sources) {
       if (path === undefined) pageStore.changed?.(value);
       else if (JSON.stringify(value) !== original)
-        await files.write?.(path, toYaml(kubeconfigAsFile(value)), { mode: 0o600 });
+        await files.write?.(path, toYaml(kubeconfigAsFile(value)), { mode: 0o600, parents: true });
     }
   };
   return { store: { value: merged, changed, ...(defaultSource.path ? { place: defaultSource.path } : {}) }, save };

@@ -119,6 +119,11 @@ export function err(run: CommandContext, data: string | Uint8Array): void {
   void run.outputs.get(2)?.(data);
 }
 
+/** Gives a hint when the command ends, so that it follows an error that has yet to be printed. */
+export function hintAfterError({ command }: CommandContext, sentence: string | undefined): void {
+  if (command) command.hint ??= sentence;
+}
+
 export function warnIgnored(program: string, flag: string, run: CommandContext): void {
   run.io.hint?.(
     `This terminal's ${program} does not support ${flag}, and ignored it. See ${manualUrl('reference/terminal.md')}`,

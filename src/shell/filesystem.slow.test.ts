@@ -59,18 +59,6 @@ test.each([
   expect(await (await terminal()).run(line)).toEqual({ code: 0, stdout: `${stdout}\n`, stderr: '' });
 });
 
-test.each([
-  'echo 1 > a/b/f; cat a/b/f',
-  'echo 1 | tee a/f',
-  'echo 1 > f; cp f a/f; cat a/f',
-  'mkdir a/b && echo 1',
-  'mkdir a; mkdir a && echo 1',
-  'echo "echo 1" > s; ./s',
-])('%s works, with a warning', async (line) => {
-  const stderr = expect.stringMatching(/^warning: .*\n$/);
-  expect(await (await terminal()).run(line)).toEqual({ code: 0, stdout: '1\n', stderr });
-});
-
 describe('changes nothing', () => {
   async function unchangedBy(line: string) {
     const { run, tree } = await terminal('mkdir -p a/b/d; cd a/b; echo X > f');

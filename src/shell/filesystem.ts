@@ -4,7 +4,8 @@
 import { FileError, type Stats } from '../files/file-system.ts';
 import { absolute, dirname, standardDirectories } from '../files/path.ts';
 import { inFolder, type ShellFiles } from '../files/shell-files.ts';
-import { type CommandContext, err } from './command.ts';
+import { type CommandContext, hintAfterError } from './command.ts';
+import { quotedIfNeeded } from './interpreter/quoting.ts';
 import type { State } from './interpreter/state.ts';
 import { withProgramFiles } from './program-files.ts';
 
@@ -40,16 +41,23 @@ export function filesIn({ machine, folder, host }: State, stored: ShellFiles): S
   );
 }
 
-/** Runs `create`. If the directory of `name` is missing, creates it with a warning and retries, for compatibility. */
-export async function withParents<T>(name: string, run: CommandContext, create: () => Promise<T>): Promise<T> {
-  try {
-    return await create();
-  } catch (error) {
-    const parent = dirname(absolute(name, run.state.folder));
-    const isMissing = error instanceof FileError && error.code === 'ENOENT';
-    if (!isMissing || name === '' || (await run.io.files.lstat(parent))) throw error;
-    await run.io.files.mkdir(parent, { recursive: true });
-    err(run, `warning: created the missing directory ${run.state.abbreviate(parent)}. On Linux, run mkdir -p first.\n`);
-    return create();
-  }
+/** For a file that could not be created: the correction, if its directory is missing. */
+export async function missingDirectoryHint(name: string, { state, io }: CommandContext): Promise<string | undefined> {
+  const parent = dirname(absolute(name, state.folder));
+  if (await io.files.lstat(parent)) return undefined;
+  const directory = parent.startsWith(`${state.folder}/`) ? parent.slice(state.folder.length + 1) : parent;
+  return `Create the directory first: mkdir -p ${quotedIfNeeded(directory)}`;
 }
+
+/** A program's `write`. If the directory is missing, it rejects with the program's own error, and a hint follows. */
+export const fileWriter =
+  (run: CommandContext, missingDirectoryError: (name: string) => Error): ShellFiles['write'] =>
+  async (name, content, options) => {
+    try {
+      await filesIn(run.state, run.io.files).write(name, content, options);
+    } catch (error) {
+      if (!(error instanceof FileError && error.code === 'ENOENT')) throw error;
+      hintAfterError(run, await missingDirectoryHint(name, run));
+      throw missingDirectoryError(name);
+    }
+  };

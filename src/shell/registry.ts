@@ -64,6 +64,7 @@ const commands: Record<string, ShellCommand> = {
   ...builtins,
   'kubectl-convert': (args, run) => kubectl(['convert', ...args], run),
   bash: script,
+  dash: script,
   sh: script,
   zsh: script,
   help,

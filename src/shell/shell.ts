@@ -14,10 +14,11 @@ import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
 import { parseScript, plainText } from '../lib/shell-parser.ts';
 import { builtins } from './builtins/builtins.ts';
-import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, out } from './command.ts';
-import { findAllInPath, findInPath, runFile } from './commands/bash.ts';
+import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, hintAfterError, out } from './command.ts';
+import { findAllInPath, findInPath } from './commands/bash.ts';
+import { runFile } from './commands/executable.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
-import { unsupportedReason } from './commands/unsupported.ts';
+import { shellOnlyNameHint, unsupportedReason } from './commands/unsupported.ts';
 import { runRecorded } from './commands/why/failed-commands.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
@@ -27,7 +28,7 @@ import { SessionStack } from './session-stack.ts';
 
 export { isIncomplete, withoutPrompt } from '../lib/shell-parser.ts';
 
-const exitCodes = { misuse: 2, notExecutable: 126, notFound: 127, interrupted: 130 };
+const exitCodes = { misuse: 2, notFound: 127, interrupted: 130 };
 const minLengthForSuggestion = 3;
 const maxDepth = 200;
 const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;
@@ -41,13 +42,13 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
   const { state } = run;
   const alias = state.aliases.get(name);
   const { activeAliases = [] } = run;
-  if (alias !== undefined && !activeAliases.includes(name)) {
-    // Unlike in bash, `watch ALIAS` works too, unless a command has that name.
-    const expandsAlias = lookup ? lookup === 'typed' : !lookUp(name);
-    if (expandsAlias) {
-      const text = [alias, ...args.map(singleQuoted)].join(' ');
-      return await runText(text, { ...run, activeAliases: [...activeAliases, name] });
-    }
+  const expandsAliases = lookup === 'typed' && (state.interactive || state.options.expand_aliases);
+  if (alias !== undefined && expandsAliases && !activeAliases.includes(name)) {
+    const quoted = args.map(singleQuoted);
+    // After an alias that ends in a blank, such as sudo='sudo ', the next word can be an alias too.
+    const next = alias.endsWith(' ') ? state.aliases.get(args[0] ?? '') : undefined;
+    if (next !== undefined) quoted[0] = next;
+    return await runText([alias, ...quoted].join(' '), { ...run, activeAliases: [...activeAliases, name] });
   }
   const shellFunction = lookup === 'command' ? undefined : state.functions.get(name);
   if (shellFunction) return await callFunction(name, shellFunction, args, caller);
@@ -72,10 +73,7 @@ async function runProgram(words: string[], run: CommandContext): Promise<number>
     const path = node ? undefined : await findInPath(name, run);
     if (path) return await runFile(path, args, run);
     const [denied] = node ? [] : await findAllInPath(name, run, { executable: false });
-    if (denied) {
-      err(run, `bash: ${denied}: Permission denied\n`);
-      return exitCodes.notExecutable;
-    }
+    if (denied) return await runFile(denied, args, run);
   } catch (error) {
     if (error instanceof ControlFlow || error instanceof FatalError) throw error;
     if (run.signal?.aborted) return exitCodes.interrupted;
@@ -107,6 +105,7 @@ function reportNotFound(words: string[], run: CommandContext): number {
       ' The line contains typographic quotes or dashes, which a shell does not recognize: type " and - instead.';
   }
   err(run, `${message}\n`);
+  hintAfterError(run, shellOnlyNameHint(name, run.state));
   return exitCodes.notFound;
 }
 

@@ -33,7 +33,10 @@ async function readConfig(context: Context): Promise<DockerConfigFile> {
 }
 
 const writeConfig = (context: Context, config: DockerConfigFile) =>
-  context.io.files.write(configPath(context), `${JSON.stringify(config, null, '\t')}\n`, { mode: 0o600 });
+  context.io.files.write(configPath(context), `${JSON.stringify(config, null, '\t')}\n`, {
+    mode: 0o600,
+    parents: true,
+  });
 
 /** "localhost:5000" of "http://localhost:5000/v2/". */
 const serverHost = (server: string) => server.replace(/^https?:\/\//, '').replace(/\/.*/, '');

@@ -1,6 +1,7 @@
 // helm create, package, pull and show.
 
 import { bool, text } from '../../command/flags.ts';
+import { dirname } from '../../files/path.ts';
 import { asJson } from '../../kubectl/object.ts';
 import { compileJsonPath } from '../../kubectl/print/jsonpath.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
@@ -31,6 +32,8 @@ export const create: HelmCommand = {
     if (existing.length === 0 && (await io.files.read(path)) !== undefined)
       throw new Error(`file ${path} already exists and is not a directory`);
     io.stdout(`Creating ${path}\n`);
+    const parent = dirname(io.absolute(path));
+    if (!(await io.files.list(parent))) throw new Error(`stat ${parent}: no such file or directory`);
     for (const [file, content] of Object.entries(scaffold(name))) {
       if (existing.includes(file)) io.stderr(`WARNING: File "${path}/${file}" already exists. Overwriting.\n`);
       await writeFile(io, `${path}/${file}`, content);
@@ -84,7 +87,7 @@ export const pull: HelmCommand = {
       const archive = await fetchArchive(context, reference);
       const { metadata, files } = await loadArchive(io, archive);
       if (!flags.bool('untar')) {
-        await writeFile(io, `${destination}/${chartId(metadata)}.tgz`, archive);
+        await writeFile(io, `${destination}/${chartId(metadata)}.tgz`, archive, { parents: false });
         continue;
       }
       const directory = io.absolute(`${untarBase}/${untardir}/${metadata.name}`);

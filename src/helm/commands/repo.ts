@@ -146,7 +146,9 @@ const index: HelmCommand = {
     const newestFirst = matchingVersions(distinct, anyVersion);
     const entries = Object.fromEntries(groupBy(newestFirst, ({ name }) => name));
     const content = asJson({ apiVersion: 'v1', entries, generated: timestamp(io) });
-    await writeFile(io, `${directory}/index.yaml`, flags.bool('json') ? JSON.stringify(content) : toYaml(content));
+    await writeFile(io, `${directory}/index.yaml`, flags.bool('json') ? JSON.stringify(content) : toYaml(content), {
+      parents: false,
+    });
   },
 };
 

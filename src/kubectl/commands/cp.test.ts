@@ -77,8 +77,6 @@ test.each([
 
 test.each([
   ['p:/tmp/old new.txt', { 'new.txt': 'x' }],
-  ['p:/tmp/old .', { old: 'x' }],
-  ['p:/tmp/old site', { 'site/old': 'x' }],
   ['p:/tmp/old site/old', { 'site/old': 'x' }],
   ['p:/srv/data copy', { 'copy/one': '1', 'copy/deep/two': '2' }],
   ['p:/srv/data .', { one: '1', 'deep/two': '2' }],
@@ -90,10 +88,10 @@ test.each([
   expect(local.keys().length).toBe(3 + Object.keys(files).length);
 });
 
-test.each(['.', 'site'])('a file is downloaded into the directory %s with a warning', async (directory) => {
+test.each(['.', 'site'])('the directory %s is refused as the destination of a file', async (directory) => {
   const { io, seen } = terminal();
-  expect(await runKubectl(`cp p:/tmp/old ${directory}`, io)).toBe(0);
-  expect(seen.err).toContain(`Warning: real kubectl fails here with "open ${directory}: is a directory"`);
+  expect(await runKubectl(`cp p:/tmp/old ${directory}`, io)).toBe(1);
+  expect(seen.err).toContain(`error: open ${directory}: is a directory\nName the file: ${directory}/old\n`);
 });
 
 test('a download that cannot be stored fails', async () => {

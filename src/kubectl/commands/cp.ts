@@ -108,10 +108,8 @@ async function download(context: CommandContext, from: Place, to: Place): Promis
       io.stderr(`warning: file "${header.name}" is outside target destination, skipping\n`);
     else if (header.type === 'directory') await io.files.mkdir?.(path, { recursive: true });
     else if (relative === '' && (await io.files.list(path))) {
-      const file = `${destination}/${baseName(root)}`;
-      io.stderr(`Warning: real kubectl fails here with "open ${path}: is a directory". Name the file: ${file}\n`);
-      await io.files.write(file, data ?? new Uint8Array());
-    } else await io.files.write(path, data ?? new Uint8Array());
+      throw new CliError(`open ${path}: is a directory\nName the file: ${destination}/${baseName(root)}`);
+    } else await io.files.write(path, data ?? new Uint8Array(), { parents: true });
   }
   await io.files.sync?.();
 }

@@ -100,7 +100,7 @@ export async function runEditSession<S extends Subject>(
   const before = json ? toJson(original) : toYaml(original);
   const keepCopy = async (text: string): Promise<string> => {
     const path = `/tmp/kubectl-edit-${Math.floor(systemRandom.next() * randomSuffixLimit)}.${json ? 'json' : 'yaml'}`;
-    await files.write?.(path, `${text}\n`);
+    await files.write?.(path, `${text}\n`, { parents: true });
     return path;
   };
   let shown = before;

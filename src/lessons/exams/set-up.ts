@@ -49,7 +49,7 @@ async function setUpTask({ lesson, namespace }: ExamTask, host: ExamHost): Promi
   await host.home.mkdir(namespace, { recursive: true });
   for (const { name, mode } of await scratch.readdir(namespace, { recursive: true })) {
     const content = await scratch.read(`${namespace}/${name}`);
-    if (content) await host.home.write(`${namespace}/${name}`, content, { mode });
+    if (content) await host.home.write(`${namespace}/${name}`, content, { mode, parents: true });
   }
 }
 

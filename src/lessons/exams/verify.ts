@@ -67,7 +67,7 @@ const failures = (marks: readonly Mark[]) =>
 export async function runScript(task: ExamTask, script: string, host: ExamHost) {
   for (const folder of ['start/', 'solution/', script.replace(/[^/]+$/, '')])
     for (const [path, text] of task.files)
-      if (path.startsWith(folder)) await host.home.write(path.slice(folder.length), text);
+      if (path.startsWith(folder)) await host.home.write(path.slice(folder.length), text, { parents: true });
   const actions = parseActions({ name: script, text: task.files.get(script) ?? '' });
   for (const action of actions) {
     const deadline = monotonic(host.cluster.clock) + timeout * 1000;

@@ -200,7 +200,7 @@ export const builtins: Record<string, ShellCommand> = {
   eval: (args, run) => run.script(args.join(' '), run),
   exec: async (args, run) => {
     if (args.length === 0) return 0;
-    const code = await run.words(args, run);
+    const code = await run.words(args, { ...run, lookup: 'command' });
     // The command replaces a script, but an interactive shell survives, as after `exec bash`.
     if (run.state.interactive) return code;
     run.state.traps.clear();
@@ -239,7 +239,10 @@ export const builtins: Record<string, ShellCommand> = {
       err(run, `sleep: invalid time interval '${invalid}'\n`);
       return 1;
     }
-    if (args.length === 0) err(run, 'warning: sleep: missing operand. On Linux, this is an error.\n');
+    if (args.length === 0) {
+      err(run, "sleep: missing operand\nTry 'sleep --help' for more information.\n");
+      return 1;
+    }
     const total = args.reduce((sum, arg) => sum + parseInterval(arg), 0);
     await sleep(run.io.clock, total, run.signal).catch(() => {});
     return run.signal?.aborted ? exitCodes.interrupted : 0;

@@ -33,12 +33,12 @@ export const printf: ShellCommand = async (args, run) => {
   }
   if (variable !== undefined) checkName(variable);
   const [format, ...values] = args.slice(args[0] === '--' ? 1 : 0);
-  if (format === undefined) {
+  const option = /^-./s.exec(args[0] === '--' ? '' : (format ?? ''))?.[0];
+  if (option) err(run, `bash: printf: ${option}: invalid option\n`);
+  if (option || format === undefined) {
     err(run, 'printf: usage: printf [-v var] format [arguments]\n');
+    if (option) run.io.hint?.('For a format that starts with "-", use printf -- FORMAT.');
     return 2;
-  }
-  if (args[0] !== '--' && /^-./s.test(format)) {
-    err(run, 'warning: bash takes a format that starts with "-" for an option. Use printf -- FORMAT.\n');
   }
   let code = 0;
   let used = 0;

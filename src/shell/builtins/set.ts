@@ -8,7 +8,7 @@ import { parseOptions, report } from './arguments.ts';
 // Settings of history, completion and line editing are common in ~/.bashrc, and change no command's result.
 const inertSet = /^([bmH]|emacs|histexpand|history|ignoreeof|monitor|notify)$/;
 const inertShopt =
-  /^(autocd|cdspell|checkhash|checkwinsize|cmdhist|dir(expand|spell)|expand_aliases|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
+  /^(autocd|cdspell|checkhash|checkwinsize|cmdhist|dir(expand|spell)|hist(append|reedit|verify)|hostcomplete|lithist|no_empty_cmd_completion|progcomp)$/;
 const ignoredSet = /^([pvPT]|functrace|physical|posix|privileged|verbose|vi)$/;
 /** Ignoring these would run commands that bash does not run. */
 const unsupportedSet = /^([knt]|keyword|noexec|onecmd)$/;

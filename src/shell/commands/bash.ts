@@ -1,5 +1,6 @@
-// Runs a script in a new shell: `bash FILE`, `sh -c TEXT` or `./FILE`.
+// Runs a script in a new shell: `bash FILE` or `sh -c TEXT`.
 
+import { isExecutable } from '../../files/mode.ts';
 import { parseScript, plainText } from '../../lib/shell-parser.ts';
 import { readBashrc } from '../bashrc.ts';
 import { set } from '../builtins/set.ts';
@@ -8,7 +9,7 @@ import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
 import { isProgramFile } from '../program-files.ts';
 
-const exitCodes = { cannotExecute: 126, notFound: 127 };
+const notFoundExitCode = 127;
 
 export async function script(args: string[], run: CommandContext): Promise<number> {
   const settings: string[] = [];
@@ -52,7 +53,7 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     const content = await filesIn(run.state, run.io.files).read(args[0]!);
     if (content === undefined) {
       err(run, `bash: ${args[0]}: No such file or directory\n`);
-      return exitCodes.notFound;
+      return notFoundExitCode;
     }
     text = new TextDecoder().decode(content);
     state.name = args[0]!;
@@ -79,8 +80,6 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
   return await runUntilExit(scriptContext, () => run.script(text, scriptContext));
 }
 
-const isExecutable = (mode: number) => (mode & 0o111) !== 0;
-
 /** Finds the user's scripts of this name in PATH. */
 export async function findAllInPath(
   name: string,
@@ -102,28 +101,3 @@ export async function findAllInPath(
 
 export const findInPath = async (name: string, run: CommandContext): Promise<string | undefined> =>
   (await findAllInPath(name, run))[0];
-
-/** Any other `#!` line runs the shell, as in earlier releases. */
-const otherInterpreters = /^(g?awk|sed|jq|cat|python[\d.]*|perl|node|ruby|php)$/;
-const shebang = /^#! *\S*\/(?:env +(?:-S +)?)?(?<command>.*)/;
-const maxShebangLength = 256;
-
-export async function runFile(name: string, args: string[], run: CommandContext): Promise<number> {
-  const stats = await filesIn(run.state, run.io.files).stat(name);
-  if (stats?.type === 'directory') {
-    err(run, `bash: ${name}: Is a directory\n`);
-    return exitCodes.cannotExecute;
-  }
-  // Earlier releases had no file modes.
-  if (stats && !isExecutable(stats.mode)) {
-    err(run, `warning: ${name} is not executable. On Linux, run chmod +x first.\n`);
-  }
-
-  const content = await filesIn(run.state, run.io.files).read(name);
-  const start = new TextDecoder().decode(content?.subarray(0, maxShebangLength));
-  const command = shebang.exec(start)?.groups?.command ?? '';
-  const [interpreter = '', ...options] = command.trim().split(/\s+/);
-  if (otherInterpreters.test(interpreter)) return run.words([interpreter, ...options, name, ...args], run);
-  const shellOptions = options.filter((option) => /^-[aefuxCE]+$/.test(option));
-  return script([...shellOptions, name, ...args], run);
-}

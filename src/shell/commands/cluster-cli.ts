@@ -1,11 +1,14 @@
 // What API clients such as kubectl, helm and kn share: their streams, files and kubeconfig.
 
+import { CliError } from '../../command/errors.ts';
 import type { CommandNode } from '../../command/tree.ts';
 import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
-import { filesIn } from '../filesystem.ts';
+import { filesIn, fileWriter } from '../filesystem.ts';
 import { externalEditor } from './external-editor.ts';
 import { kubeconfigOf } from './ssh/kubeconfig.ts';
+
+const openError = (name: string) => new CliError(`open ${name}: no such file or directory`);
 
 /** Runs an API client with the shell's streams, working directory and KUBECONFIG. */
 export async function runClient(run: CommandContext, client: (io: ShellIo) => Promise<number>): Promise<number> {
@@ -27,7 +30,7 @@ export async function runClient(run: CommandContext, client: (io: ShellIo) => Pr
   const clientIo: ShellIo = {
     ...io,
     ...(edit ? { edit } : {}),
-    files: filesIn(state, io.files),
+    files: { ...filesIn(state, io.files), write: fileWriter(run, openError) },
     ...kubeconfigOf(run),
     searchPath: state.get('PATH'),
     stdout: (data) => out(run, data),

@@ -125,7 +125,7 @@ async function showFiles(names: string[], run: CommandContext): Promise<number> 
     return 1;
   }
   for (const name of names) {
-    if ((await files.read(name)) === undefined) await files.write(name, '');
+    if ((await files.read(name)) === undefined) await files.write(name, '', { parents: true });
     files.show(name);
   }
   out(run, `${names.join(', ')} is open in the editor, which saves as you type.\n`);

@@ -53,7 +53,7 @@ function fileAccess({ io, state }: CommandContext): EtcdctlIo['files'] {
       const content = await files.read(path);
       return typeof content === 'object' ? new TextDecoder().decode(content) : content;
     },
-    write: (path, content) => files.write(path, content, { mode: 0o600 }),
+    write: (path, content) => files.write(path, content, { mode: 0o600, parents: true }),
     list: files.list,
   };
 }

@@ -1,7 +1,7 @@
 // Debian's options for BusyBox's hostname.
 
 import { Flags, flagList } from '../../command/flags.ts';
-import { err, out, type ShellCommand } from '../command.ts';
+import { err, out, type ShellCommand, warnIgnored } from '../command.ts';
 import { programCommands } from '../wasm/commands.ts';
 
 const specs = flagList('a|alias A|all-fqdns d|domain f|fqdn long i|ip-address I|all-ip-addresses s|short h|help');
@@ -11,9 +11,13 @@ export const hostname: ShellCommand = async (args, run) => {
   const flags = new Flags(specs);
   const { args: names } = flags.parse(args, {
     style: 'getopt',
-    onError: ({ flag }) => err(run, `warning: hostname ignores ${flag}.\n`),
+    onError: ({ flag }) => warnIgnored('hostname', flag, run),
   });
-  if (names.length > 0) err(run, "warning: the terminal's host name cannot be changed.\n");
+  if (names.length > 0) {
+    err(run, 'hostname: you must be root to change the host name\n');
+    run.io.hint?.("The terminal's host name cannot be changed, even with sudo.");
+    return 1;
+  }
   if (flags.bool('alias')) {
     out(run, '\n');
     return 0;

@@ -2,6 +2,7 @@
 
 import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { shellAddons } from '../addons/registry.ts';
+import type { State } from '../interpreter/state.ts';
 
 const container = 'Use docker or podman to build images and run containers.';
 const cluster = 'The cluster is already running in this page. kubectl get nodes lists its nodes.';
@@ -57,3 +58,11 @@ const reasons: Record<string, string> = {
 /** Why a program is unavailable, in one sentence. */
 export const unsupportedReason = (name: string): string | undefined =>
   reasons[name] ?? shellAddons.map(({ unsupported }) => unsupported?.[name]).find(Boolean);
+
+/** The correction for a name that was not found as a program, but that the shell knows. */
+export function shellOnlyNameHint(name: string, { functions, aliases }: State): string | undefined {
+  if (functions.has(name))
+    return `${name} is a shell function. Run export -f ${name}, and write bash -c '${name} "$@"' _ in its place.`;
+  if (aliases.has(name)) return `${name} is an alias, which works only as the first word at the prompt. Write it out.`;
+  return undefined;
+}

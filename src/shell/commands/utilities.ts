@@ -4,6 +4,7 @@ import { sleep } from '../../env/clock.ts';
 import { tooLarge } from '../../lib/buffer-limit.ts';
 import { parseInterval } from '../builtins/arguments.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../command.ts';
+import { runUntilExit } from '../interpreter/exit.ts';
 import { stoppable } from '../interpreter/limits.ts';
 import { collector, Input } from '../interpreter/streams.ts';
 import { editor, pageEditors } from './editors.ts';
@@ -15,6 +16,9 @@ const clearScreen = '\x1b[H\x1b[2J';
 const clearScrollback = '\x1b[3J';
 const assignment = /^\w+=/;
 const optionOrAssignment = /^(-|\w+=)/;
+
+/** As with execvp, the name cannot be a function or an alias. */
+const runProgram = (words: string[], run: CommandContext) => run.words(words, { ...run, lookup: 'command' });
 
 const watch: ShellCommand = async (args, run) => {
   const { flags, words } = parseWrapper('watch', args, run);
@@ -30,6 +34,7 @@ const watch: ShellCommand = async (args, run) => {
     const captured = collector(stop);
     const inner: CommandContext = {
       ...run,
+      state: run.state.ofScript(),
       signal,
       input: Input.empty(),
       outputs: new Map([
@@ -37,7 +42,8 @@ const watch: ShellCommand = async (args, run) => {
         [2, captured.write],
       ]),
     };
-    await (words.length === 1 ? run.script(line, inner) : run.words([...words], inner)).finally(() => {
+    const command = () => (flags.bool('exec') ? runProgram([...words], inner) : run.script(line, inner));
+    await runUntilExit(inner, command).finally(() => {
       if (captured.limit.exceeded) throw new Error(tooLarge('output'));
     });
     if (run.signal?.aborted) break;
@@ -55,12 +61,12 @@ const timeout: ShellCommand = async (args, run) => {
     err(run, `timeout: invalid time interval '${time}'\n`);
     return exitCodes.timeoutFailed;
   }
-  if (interval === 0) return run.words(command, run);
+  if (interval === 0) return runProgram(command, run);
   const stop = new AbortController();
   const cancel = run.io.clock.after(interval, () => stop.abort());
   const signal = run.signal ? AbortSignal.any([run.signal, stop.signal]) : stop.signal;
   try {
-    const code = await run.words(command, { ...run, signal });
+    const code = await runProgram(command, { ...run, signal });
     return stop.signal.aborted ? exitCodes.timedOut : code;
   } catch (error) {
     if (stop.signal.aborted) return exitCodes.timedOut;
@@ -85,7 +91,7 @@ const env: ShellCommand = async (args, run) => {
     }
   }
   for (const name of run.state.exported) if (!state.exported.has(name)) state.variables.delete(name);
-  if (words.length > 0) return await run.words(words, { ...run, state });
+  if (words.length > 0) return await runProgram(words, { ...run, state });
   for (const [name, value] of Object.entries(state.environment())) out(run, `${name}=${value}\n`);
   return 0;
 };
@@ -96,7 +102,7 @@ const passThrough =
   async (args, run) => {
     const { words } = parseWrapper(name, args, run);
     if (assignment.test(words[0] ?? '')) return env(words, run);
-    return words.length > 0 ? run.words(words, run) : 0;
+    return words.length > 0 ? runProgram(words, run) : 0;
   };
 
 export const utilities: Record<string, ShellCommand> = {

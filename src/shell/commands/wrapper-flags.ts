@@ -1,7 +1,7 @@
 // The flags of commands that run another command, shared by their implementations and by completion.
 
 import { Flags, flagList } from '../../command/flags.ts';
-import { type CommandContext, err, warnIgnored } from '../command.ts';
+import { type CommandContext, warnIgnored } from '../command.ts';
 
 export const wrapperFlags = {
   env: flagList('i|ignore-environment u|unset='),
@@ -24,8 +24,7 @@ export function parseWrapper(name: Wrapper, args: string[], run: CommandContext)
     passesArguments: true,
     onError({ problem, flag }) {
       if (problem === 'missing') throw new Error(`option requires an argument -- '${flag.replace(/^-+/, '')}'`);
-      if (name === 'env') err(run, `warning: env ignores ${flag}.\n`);
-      else warnIgnored(name, flag, run);
+      warnIgnored(name, flag, run);
     },
   });
   return { flags, words };

@@ -5,11 +5,12 @@ import type { Stats } from '../../files/file-system.ts';
 import { type CommandContext, ExpansionError, err } from '../command.ts';
 import { isDevice } from '../commands/devices.ts';
 import { filesIn } from '../filesystem.ts';
+import { hintForPattern } from '../wasm/regex/perl-syntax.ts';
 import { evaluate } from './arithmetic.ts';
 import { type Expander, expandToString, patternOf, regexOf } from './expand.ts';
 import type { Option } from './options.ts';
 import { matches } from './pattern.ts';
-import { perlSyntaxIn, search } from './regex.ts';
+import { maxSource, search } from './regex.ts';
 import { Reference, splitSubscript } from './state.ts';
 import { Input } from './streams.ts';
 
@@ -152,9 +153,8 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
       }
       if (node.operator === '=~') {
         const source = await regexOf(node.right, by);
-        if (/(?<!\\)\\d/.test(source)) err(run, 'warning: \\d does not match digits in real bash. Use [0-9].\n');
-        const perl = perlSyntaxIn(source);
-        if (perl) err(run, `warning: ${perl} is Perl's syntax, which =~ does not support in real bash.\n`);
+        const hint = hintForPattern(source.slice(0, maxSource), 'extended', 'bash');
+        if (hint) run.io.hint?.(hint);
         const found = await search(left, source, run.state.options.nocasematch);
         run.state.set('BASH_REMATCH', found?.map((each) => each ?? '') ?? []);
         return found !== undefined;
@@ -213,10 +213,7 @@ async function testExpression(words: string[], run: CommandContext): Promise<boo
   };
   const primary = async (): Promise<boolean> => {
     const word = words[at++];
-    if (word === undefined) {
-      err(run, 'warning: test: argument expected. In bash, this is an error.\n');
-      return false;
-    }
+    if (word === undefined) throw new Error('argument expected');
     const operator = words[at];
     const right = words[at + 1];
     if (operator !== undefined && right !== undefined) {

@@ -16,6 +16,7 @@ export const setOptions = {
 
 export const shoptOptions = [
   'dotglob',
+  'expand_aliases',
   'extglob',
   'failglob',
   'globstar',

@@ -4,11 +4,12 @@
 // `holdMs`, and gets it back if a write fails in that time.
 
 import { FileError } from '../../files/file-system.ts';
+import { dirname } from '../../files/path.ts';
 import { type AsyncFileSystem, namingFile } from '../../files/shell-files.ts';
 import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
 import type { CommandContext } from '../command.ts';
-import { filesIn, withParents } from '../filesystem.ts';
+import { filesIn } from '../filesystem.ts';
 import type { Output } from './streams.ts';
 
 const flushMs = 500;
@@ -48,7 +49,6 @@ export async function openOutput(
 
 async function openFile(name: string, append: boolean, run: CommandContext, onFailure: () => void) {
   const files = filesIn(run.state, run.io.files);
-  const path = name.startsWith('/') ? name : `${run.state.folder}/${name}`;
   const before = await files.stat(name);
   if (lacksFileName.test(name) || before?.type === 'directory')
     throw namingFile(new FileError(name ? 'EISDIR' : 'ENOENT', name), name);
@@ -69,11 +69,11 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
   let cancelRelease: (() => void) | undefined;
 
   async function put(content: Uint8Array, mustStore: boolean): Promise<void> {
-    await withParents(path, run, async () => {
-      if (append || hasOutput || isStored) return files.appendFile(name, content);
+    if (append || hasOutput || isStored) await files.appendFile(name, content);
+    else {
       if (!mustStore) hold ??= await files.hold(name);
-      return files.writeFile(name, content);
-    });
+      await files.writeFile(name, content);
+    }
     if (needsMode) await files.chmod(name, 0o666 & ~umask);
     needsMode = false;
     opened = true;
@@ -120,11 +120,14 @@ async function openFile(name: string, append: boolean, run: CommandContext, onFa
   }
 
   // A node has no trash, so its files are opened only once there is output.
-  if (!run.io.node)
+  if (!run.io.node) {
     await put(new Uint8Array(), false).catch((error) => {
       hold?.release();
       throw namingFile(error, name);
     });
+  } else if (!before && !(await files.stat(dirname(name)))) {
+    throw namingFile(new FileError('ENOENT', name), name);
+  }
 
   // Whether the redirection may have emptied the command's own input, as in `sort f > f` typed at a prompt.
   let mayBeInput =

@@ -4,7 +4,7 @@ import type { Redirection } from 'unbash';
 import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
 import { isDevice, readDevice } from '../commands/devices.ts';
-import { filesIn } from '../filesystem.ts';
+import { filesIn, missingDirectoryHint } from '../filesystem.ts';
 import { type Expander, expandToString, expandWords, hereDocument } from './expand.ts';
 import { stoppable } from './limits.ts';
 import { type OutputFile, openOutput, runAll } from './output-file.ts';
@@ -26,9 +26,11 @@ export interface Redirected {
 /** Printed by `redirect`, through the redirections that preceded the failure, as in `2>/dev/null < missing`. */
 export class RedirectionError extends Error {
   readonly outputs: CommandContext['outputs'];
-  constructor(message: string, outputs: CommandContext['outputs']) {
+  readonly hint: string | undefined;
+  constructor(message: string, outputs: CommandContext['outputs'], hint?: string) {
     super(message);
     this.outputs = outputs;
+    this.hint = hint;
   }
 }
 
@@ -44,7 +46,10 @@ export async function redirect(
   try {
     return { run: await openAll(redirects, files, run, by), save: () => runAll(steps('save')), finish };
   } catch (error) {
-    if (error instanceof RedirectionError) await error.outputs.get(2)?.(`bash: ${error.message}\n`);
+    if (error instanceof RedirectionError) {
+      await error.outputs.get(2)?.(`bash: ${error.message}\n`);
+      if (error.hint) run.io.hint?.(error.hint);
+    }
     await finish();
     throw error;
   }
@@ -141,8 +146,8 @@ async function openAll(
     const includesStderr = operator.startsWith('&') || operator === '>&';
     const file =
       files.get(name) ??
-      (await openOutput(name, append, { ...run, outputs: new Map(outputs) }, stop).catch((error) => {
-        throw new RedirectionError(messageOf(error), outputs);
+      (await openOutput(name, append, { ...run, outputs: new Map(outputs) }, stop).catch(async (error) => {
+        throw new RedirectionError(messageOf(error), outputs, await missingDirectoryHint(name, run));
       }));
     files.set(name, file);
     // An input is a snapshot, which `< f > f` must empty too.

@@ -24,28 +24,16 @@ export const classes = new Map(
 );
 
 /** A bracket expression, an escape sequence or a character. */
-const tokenize = (pattern: string): string[] => pattern.match(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gsu) ?? [];
+const token = /\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\?./gsu;
+const tokenize = (pattern: string): string[] => pattern.match(token) ?? [];
 
 /** Inside a bracket expression, a backslash is an ordinary character. */
 export const endsInBracket = (pattern: string): boolean =>
   pattern.length <= maxSource && tokenize(pattern).includes('[');
 
-/** The first group, lazy quantifier or escape sequence that bash reads differently from Perl. */
-export const perlSyntaxIn = (pattern: string): string | undefined =>
-  tokenize(pattern.slice(0, maxSource))
-    .map((token, i, tokens) => (token.length === 1 ? token + (tokens[i + 1] ?? '') : token))
-    .find((text) => /^([(*+]\?|\\[ADpPQz])$/.test(text));
-
 function classOf(name: string): string {
   if (!classes.has(name)) throw new SyntaxError(`invalid character class: ${name}`);
   return classes.get(name)!;
-}
-
-/** Whether the "}" at `index` ends a count such as {2,5}. */
-function closesRepetition(tokens: string[], index: number): boolean {
-  const maxLookBehind = 12;
-  const preceding = tokens.slice(Math.max(0, index - maxLookBehind), index).join('');
-  return /(?<!\\)\{[\d,]+$/.test(preceding);
 }
 
 function translateBracketExpression(token: string): string {
@@ -56,25 +44,61 @@ function translateBracketExpression(token: string): string {
   return `[${members}]`;
 }
 
-/** Translates an extended expression to the syntax that RE2 and JavaScript share. */
-const fromExtended = (pattern: string): string =>
-  tokenize(pattern)
-    .map((token, i, tokens) => {
-      if (token === '\\<' || token === '\\>') return '\\b';
-      if (token === '{' && tokens[i + 1] === ',') return '{0';
-      if (/^\\w$/i.test(token)) return `[${token === '\\W' ? '^' : ''}${classOf('word')}]`;
-      // JavaScript's Unicode mode rejects needless escapes, and closing brackets without one.
-      if (/^\\[^\dbBdDsSfnrtvxAz]/.test(token)) return escapeRegex(token.slice(1));
-      if (token === ']' || (token === '}' && !closesRepetition(tokens, i))) return `\\${token}`;
-      const isBracketExpression = token.startsWith('[') && token.length > 1;
-      return isBracketExpression ? translateBracketExpression(token) : token;
-    })
-    .join('');
+const operatorToken = new RegExp(String.raw`\{(?:\d+,?|,)\d*\}|${token.source}`, token.flags);
+const repetition = /^([*+?]|\{.*\})$/;
+const anchor = /^([$^]|\\[bB<>`'])$/;
+/** GNU's escapes that JavaScript writes differently. */
+const gnuEscapes: Record<string, string> = {
+  '\\<': '\\b',
+  '\\>': '\\b',
+  '\\`': '^',
+  "\\'": '$',
+  '\\w': `[${classOf('word')}]`,
+  '\\W': `[^${classOf('word')}]`,
+};
+
+function translateAtom(text: string): string {
+  if (text === '{') throw new SyntaxError('invalid repetition count');
+  if (text in gnuEscapes) return gnuEscapes[text]!;
+  // Any other escape, such as Perl's \d, stands for its character.
+  if (/^\\[^1-9bBsS]/.test(text)) return escapeRegex(text.slice(1));
+  // JavaScript's Unicode mode rejects closing brackets without an escape.
+  if (/^[\]})]$/.test(text)) return `\\${text}`;
+  const isBracketExpression = text.startsWith('[') && text.length > 1;
+  return isBracketExpression ? translateBracketExpression(text) : text;
+}
+
+/** Translates an extended expression, as glibc reads it, to the syntax that RE2 and JavaScript share. */
+function fromExtended(pattern: string): string {
+  let result = '';
+  const groupStarts: number[] = [];
+  /** The index in `result` of what a repetition would apply to. */
+  let operand: number | undefined;
+  let previous = '';
+  for (const text of pattern.match(operatorToken) ?? []) {
+    if (repetition.test(text)) {
+      if (operand === undefined) throw new SyntaxError('nothing to repeat');
+      // a+? means (a+)?, and is not lazy.
+      if (repetition.test(previous)) result = `${result.slice(0, operand)}(?:${result.slice(operand)})`;
+      result += text.replace('{,', '{0,');
+    } else if (text === ')' && groupStarts.length > 0) {
+      operand = groupStarts.pop();
+      result += text;
+    } else {
+      if (text === '(') groupStarts.push(result.length);
+      const isRepeatable = text !== '(' && text !== '|' && !anchor.test(text);
+      operand = isRepeatable ? result.length : undefined;
+      result += translateAtom(text);
+    }
+    previous = text;
+  }
+  return result;
+}
 
 export const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 const maxSteps = 10_000_000;
-const maxSource = 10_000;
+export const maxSource = 10_000;
 const maxUnrolledCopies = 1000;
 const stepsPerCompiledToken = 10;
 
@@ -114,7 +138,7 @@ export async function search(text: string, pattern: string, ignoreCase = false):
   }
   const native = new RegExp(source, ignoreCase ? 'isu' : 'su');
   const choices = (text.length + 1) ** count(/[*+{]/) * 2 ** count(/[?|]/);
-  const hasRepeatedGroup = /\)[*+{]/.test(operators);
+  const hasRepeatedGroup = /[)*+?}][*+{]/.test(operators);
   const worstCasePaths = hasRepeatedGroup ? choices ** text.length : choices;
   check(text.length * operators.length * worstCasePaths);
   return native.exec(text) ?? undefined;

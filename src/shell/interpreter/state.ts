@@ -220,8 +220,6 @@ export class State {
       [...this.variables].filter(([name]) => this.exported.has(name) || /^(HOME|PATH)$/.test(name)),
     );
     copy.functions.inherit([...this.functions].filter(([name]) => this.exported.has(name)));
-    // Unlike in bash, scripts can use aliases, except those that add options to a command.
-    copy.aliases.inherit([...this.aliases].filter(([name, value]) => !value.startsWith(`${name} `)));
     copy.umask = this.umask;
     copy.folder = this.folder;
     copy.host = this.host;

@@ -42,20 +42,12 @@ const cases: Record<string, [script: string, output: string][]> = {
     ['TZ=Asia/Tokio date +%z', 'warning: unknown time zone Asia/Tokio; using UTC.\n+0000'],
     [`echo 'nginx:$TAG' | TAG=1.27 envsubst`, 'nginx:1.27'],
     [`echo 'scale=1; 7/2' | bc | xxd -p`, '332e350a'],
-    [
-      'echo a./b./cx/d | cut -d ./ -f 1,3',
-      'warning: on Linux, the delimiter of cut must be a single character. Use awk -F.\na./cx/d',
-    ],
     ['echo a > a; echo b > b; cmp a b; LC_ALL=C cmp a b', 'a b differ: byte 1, line 1\na b differ: char 1, line 1'],
     ['id; uname -n', 'uid=1000(you) gid=1000(you) groups=1000(you)\ndrydock'],
     ['hostname -I; hostname --short; hostname -A', '127.0.1.1\ndrydock\ndrydock'],
     ['echo echo hi > p; sudo install -o root -g root -m 0755 p /usr/local/bin/kubectl-p; kubectl p', 'hi'],
     ['echo a > jq; install jq /usr/bin; cat /usr/bin/jq', 'a'],
     ['id root', 'uid=0(root) gid=0(root) groups=0(root)'],
-    [
-      `printf ' YW Jj\\r\\n' | base64 -d`,
-      'warning: on Linux, base64 -d refuses blanks and carriage returns. Add -i.\nabc',
-    ],
     ['{ uuidgen; uuidgen; mktemp; mktemp; } | sort -u | wc -l', '4'],
   ],
   files: [
@@ -74,9 +66,7 @@ const cases: Record<string, [script: string, output: string][]> = {
     ['for i in 1 2 3; do echo $i | tee -a f > /dev/null & done; wait; sort f', '1\n2\n3'],
     ['mkdir d; touch d/{1..500}; ls d | wc -l; rm -r d; ls', '500'],
     ['ln -s ~ /tmp/l; rm -rf /tmp/l/', "rm: it is dangerous to operate recursively on '/tmp/l/'"],
-    [`echo a > f; sed -i '' -e s/a/b/ f && cat f`, "warning: on Linux, sed does not accept -i '' here. Use -i.\nb"],
     [`echo 1 | tee a.txt > f; sed -i '' a.txt f; cat f`, '1'],
-    ['seq 3 > f; head f -1', 'warning: on Linux, head does not accept -1 here. Use -n1.\n1'],
   ],
   streams: [
     ['yes | sed s/y/n/ | head -1', 'n'],
@@ -112,53 +102,6 @@ describe.each(Object.entries(cases))('%s', (_, list) => {
 test('programs see the terminal and its width', async () => {
   const tty = { columns: 6, rows: 24, onResize: () => () => {} };
   expect(await terminal().run('touch a b c d; ls; ls a b | cat', { tty })).toBe('a  c\nb  d\na\nb');
-});
-
-test.each([
-  [`echo abab-c | sed -E 's/(?:ab)+-(c)/\\1 \\\\1 (?:/'`, 'c \\1 (?:'],
-  [`echo abb | sed -r -e '\\,(?:a)(b)\\1,s//\\1/'`, 'b'],
-  [`echo a/b > f; sed -Ei.orig --expression='s/(?<x>a)(?:[/])(b)/\\2\\1/' f; cat f`, 'ba'],
-  [`echo xabab | grep -m 1 -oE '(?:ab)+'`, 'abab'],
-  [`echo ab | awk -F , '{print 4/2, gensub(/(?:a)(b)/, "\\\\1", 1), "/(?:/"}'`, '2 b /(?:/'],
-  [`touch a.yml; find . -regex '.*\\.(?:yaml|yml)'`, './a.yml'],
-  [`r='(?:a)b'; [[ ab =~ $r ]] && echo $BASH_REMATCH`, 'ab'],
-  [`echo ÉrROR/Bc- | sed -E 's/(?i)(érror)\\x2f[a-c-]+/\\1!/'`, 'ÉrROR!'],
-  [`echo AB Ab | sed -E 's/(?i:a)(b)/\\1/g'`, 'AB b'],
-  [`echo ABC aBC aBc | sed -E 's/(a(?i)b)c/x/g'`, 'ABC aBC x'],
-  [`echo aAb | grep -oE '(?i)[^a]'`, 'b'],
-  [`echo WEB | awk '/(?is)^w.b/'`, 'WEB'],
-  [`echo né_1 | sed -E 's:[\\p{L}_]+:x:'`, 'x1'],
-  [`echo aÉb | sed -E 's/\\P{Lu}//g'`, 'É'],
-  [`echo a漢字b | sed -E 's/\\p{Han}+/-/'`, 'a-b'],
-  [`echo a1½ | sed -E 's/\\pN/N/g'`, 'aNN'],
-])("Perl's syntax works with a warning: %s", async (line, output) => {
-  expect((await terminal().run(line)).split('\n')).toEqual([expect.stringMatching(/^warning: .*(\(\?|\\p)/i), output]);
-});
-
-test.each([
-  [`sed -E 's/\\d+/N/'`, 'Use [0-9]'],
-  [`sed -E 's/".*?"/X/'`, '*? is greedy'],
-  [`sed '/[\\w-]/d'`, 'Use [[:alnum:]_]'],
-  [`grep 'a\\tb'`, "$'\\t'"],
-  [`sed -E 's/\\p{Nope}//'`, 'not a character class'],
-  [`sed -E 's/[\\P{L}a]//'`, 'not a character class'],
-  [`sed -E 's/(?m)^a//'`, 'modifier M'],
-  [`egrep -e a -e 'a(?!b)'`, 'grep -P'],
-  [`awk '$1 ~ /\\bweb/'`, 'use \\y'],
-  [`find . -regex '.*\\.(yaml|yml)'`, '-regextype'],
-])('%s gets a hint on stderr', async (line, hint) => {
-  expect(await terminal().run(`echo | ${line} > /dev/null`)).toContain(hint);
-});
-
-test.each([
-  `grep -P '\\d+?'`,
-  `grep -F '\\d'`,
-  `grep '(?:a*?\\\\d'`,
-  `sed -E 's/\\d049\\t[*?]\\(?:/.*?/; y/*?/ab/; a /(?:/'`,
-  `awk '{print 4 / 2 "\\b" 4 / 2} # /\\d/'`,
-  `find . -regex '\\(a\\|b\\) (1)' -regextype egrep -regex '(a|b)'`,
-])('%s gets no hint', async (line) => {
-  expect(await terminal().run(`echo | ${line} > /dev/null`)).toBe('');
 });
 
 test('commands are files that are never stored, and a stored file replaces one', async () => {

@@ -4,20 +4,15 @@ import { isCryptoOrdered } from '../../env/crypto.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err } from '../command.ts';
-import {
-  cutWithLongDelimiter,
-  emptyTargetError,
-  inputFor,
-  isLenient,
-  protectedOperand,
-  withRealOptions,
-} from './compatibility.ts';
+import { missingDirectoryHint } from '../filesystem.ts';
+import { failureHints } from './hints.ts';
 import { kernelOf } from './kernel/calls.ts';
 import { Files } from './kernel/files.ts';
 import { Process, type Program, type Usage } from './kernel/process.ts';
 import { keepingErrors, shellInput, shellOutput } from './kernel/streams.ts';
 import { type Executable, SIG } from './protocol.ts';
-import { withPosixRegexes } from './regex/arguments.ts';
+import { perlSyntaxHint } from './regex/arguments.ts';
+import { emptyTargetError, protectedOperand } from './safeguards.ts';
 import { Slots } from './slots.ts';
 import { startProgram } from './threads.ts';
 import { timeZoneFor } from './time-zone.ts';
@@ -43,8 +38,7 @@ async function execute(executable: Executable, args: string[], program: Program)
     const file = shellOutput(output, run);
     main.descriptors.add(fd === 2 ? keepingErrors(file, run) : file, false, fd);
   }
-  for (const [fd, input] of new Map(run.inputs).set(0, inputFor(name, args, run)))
-    main.descriptors.add(shellInput(input), false, fd);
+  for (const [fd, input] of new Map(run.inputs).set(0, run.input)) main.descriptors.add(shellInput(input), false, fd);
   // Both locales order by bytes, but sort has a faster path for C.
   const locale = { LANG: 'C.UTF-8', ...(name === 'sort' && { LC_COLLATE: 'C' }) };
   const variables = { ...locale, ...state.environment(), ...(timeZone && { TZ: timeZone }) };
@@ -66,14 +60,21 @@ async function execute(executable: Executable, args: string[], program: Program)
   return status.code || Number(failure !== undefined);
 }
 
+async function explainFailure(name: string, args: string[], files: Files, run: CommandContext): Promise<void> {
+  // A command with `2> /dev/null` is expected to fail.
+  const showsErrors = run.outputs.get(2) === run.io.stderr;
+  if (!showsErrors || run.signal?.aborted) return;
+  const { withoutParent } = files;
+  const hint = await (withoutParent ? missingDirectoryHint(withoutParent, run) : failureHints[name]?.(args, run));
+  if (hint) run.io.hint?.(hint);
+}
+
 export async function runProgram(
   executable: Executable,
   name: string,
   args: string[],
   run: CommandContext,
 ): Promise<number> {
-  const substitute = name === 'cut' && cutWithLongDelimiter(args, run);
-  if (substitute) return run.words(substitute, run);
   const refused = name === 'rm' && (await protectedOperand(args, run));
   const error = refused ? `it is dangerous to operate recursively on '${refused}'` : emptyTargetError(name, args);
   if (error) {
@@ -87,8 +88,11 @@ export async function runProgram(
   await slots.acquire(run);
   try {
     run.signal?.throwIfAborted();
-    const files = new Files(run, isLenient(name, args, run));
-    return await execute(executable, withPosixRegexes(name, withRealOptions(name, args, run), run), {
+    // Before the program, which may follow a log and never end.
+    const regexHint = run.io.hint && perlSyntaxHint(name, args);
+    if (regexHint) run.io.hint?.(regexHint);
+    const files = new Files(run);
+    const code = await execute(executable, args, {
       name,
       run,
       files,
@@ -97,6 +101,8 @@ export async function runProgram(
       timeZone: timeZoneFor(name, args, run),
       processes: new Map(),
     });
+    if (code !== 0 && !regexHint) await explainFailure(name, args, files, run);
+    return code;
   } finally {
     slots.release();
   }

@@ -74,6 +74,14 @@ test('migrates each sandbox separately, also from two tabs at once', async () =>
   expect(keysUnder('').sort()).toEqual(['drydock/file-open', 'separate-1/drydock/files']);
 });
 
+test('a script that was stored without a mode is executable', async () => {
+  writeOld({ 'file/run': '#!/bin/sh', 'file/a.yaml': '' });
+  const modes = await withSandboxFiles(first, (tree) =>
+    ['run', 'a.yaml'].map((name) => tree.stat(`/home/you/${name}`)?.mode),
+  );
+  expect(modes).toEqual([0o755, 0o644]);
+});
+
 test('a sandbox whose files were all deleted is not new', async () => {
   expect((await loadPage()).isNew).toBe(true);
   writeOld({ files: [] });

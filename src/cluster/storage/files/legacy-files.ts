@@ -1,11 +1,12 @@
 // Files as localStorage and sandbox formats 1 to 7 hold them: a flat map of names, which need not form a tree.
 
 import type { FileTree } from '../../../files/file-tree.ts';
+import { scriptMode } from '../../../files/mode.ts';
 import { absolute, divertPath, home, pathOf } from '../../../files/path.ts';
 import { bytesOfBase64 } from '../../../lib/encoding/base64.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 
-export type NamedFile = [name: string, content: Uint8Array];
+export type NamedFile = [name: string, content: Uint8Array, options?: { mode?: number }];
 
 /** Followed by the name. The value is the file's text, as JSON. */
 export const textPrefix = 'drydock/file/';
@@ -36,10 +37,13 @@ function contentOf(text: string, base64: string | undefined): Uint8Array {
   }
 }
 
+/** Settings have no modes, and any script in them could be run. */
 export function filesInSettings(settings: Record<string, string>): NamedFile[] {
   return Object.entries(settings).flatMap(([key, value]): NamedFile[] => {
+    if (!key.startsWith(textPrefix)) return [];
     const name = key.slice(textPrefix.length);
-    return key.startsWith(textPrefix) ? [[name, contentOf(parseText(value), settings[binaryPrefix + name])]] : [];
+    const content = contentOf(parseText(value), settings[binaryPrefix + name]);
+    return [[name, content, scriptMode(content)]];
   });
 }
 
@@ -58,7 +62,7 @@ function validPath(name: string): string {
   return isHomeOrAncestor ? pathOf('unnamed') : path;
 }
 
-function addFile(tree: FileTree, wanted: string, content: Uint8Array): string {
+function addFile(tree: FileTree, [wanted, content, options]: NamedFile): string {
   const isTaken = (candidate: string, isLast: boolean) => {
     const type = tree.lstat(candidate)?.type;
     if (!type) return false;
@@ -66,7 +70,7 @@ function addFile(tree: FileTree, wanted: string, content: Uint8Array): string {
     return type !== 'file' || !sameBytes(tree.readFile(candidate), content);
   };
   const path = divertPath(wanted, 'recovered', isTaken);
-  if (!tree.lstat(path)) tree.writeFile(path, content, { parents: true });
+  if (!tree.lstat(path)) tree.writeFile(path, content, { ...options, parents: true });
   return path;
 }
 
@@ -77,11 +81,11 @@ function addFile(tree: FileTree, wanted: string, content: Uint8Array): string {
 export function addNamedFiles(tree: FileTree, files: readonly NamedFile[]): Map<string, Uint8Array> {
   // In a collision, "a" takes precedence over "./a", and the folder of "a/b" over the file "a".
   const ordered = files
-    .map(([name, content]) => ({ name, content, path: validPath(name) }))
+    .map(([name, content, options = {}]) => ({ name, content, options, path: validPath(name) }))
     .sort((a, b) => b.path.length - a.path.length || a.name.length - b.name.length);
   const added = new Map<string, Uint8Array>();
   tree.batch(() => {
-    for (const { path, content } of ordered) added.set(addFile(tree, path, content), content);
+    for (const { path, content, options } of ordered) added.set(addFile(tree, [path, content, options]), content);
   });
   return added;
 }

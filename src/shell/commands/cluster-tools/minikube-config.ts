@@ -21,7 +21,7 @@ const command = (
     const encode = () => `${JSON.stringify(Object.fromEntries(settings), null, 4)}\n`;
     const before = encode();
     const output = action(settings, { ...call, name: args[0] ?? '' });
-    if (encode() !== before) await run.io.files.write(path, encode());
+    if (encode() !== before) await run.io.files.write(path, encode(), { parents: true });
     return output;
   },
 });

@@ -12,7 +12,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import { statusText } from '../../../lib/http/status-text.ts';
 import { expandEscapes } from '../../builtins/escapes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo } from '../../command.ts';
-import { filesIn } from '../../filesystem.ts';
+import { fileWriter } from '../../filesystem.ts';
 import { throttle } from '../../interpreter/limits.ts';
 import { encodeValue, wellFormed } from '../../interpreter/raw-bytes.ts';
 import { collector } from '../../interpreter/streams.ts';
@@ -295,14 +295,16 @@ async function transfer(request: Request, run: CommandContext, dumpedHeads: stri
       recordResponse();
     }
 
+    const write = fileWriter(run, () => new CurlError(exitCodes.writeError, 'Failure writing output to destination'));
     if (request.headerFile && !['-', '/dev/null'].includes(request.headerFile)) {
-      await filesIn(run.state, run.io.files).write(request.headerFile, dumpedHeads.join(''));
+      await write(request.headerFile, dumpedHeads.join(''), { parents: request.createsDirectories });
     }
     const jar = (await request.cookies?.file()) ?? '';
     if (request.cookieFile === '-') {
       out(run, jar);
     } else if (request.cookieFile) {
-      await filesIn(run.state, run.io.files).write(request.cookieFile, new TextEncoder().encode(jar));
+      // As upstream, a jar that cannot be written does not fail the transfer.
+      await write(request.cookieFile, jar).catch(() => {});
     }
 
     const file = request.remoteName ? (url.pathname.split('/').at(-1) ?? '') : request.output;
@@ -319,7 +321,7 @@ async function transfer(request: Request, run: CommandContext, dumpedHeads: stri
         else if (file !== '/dev/null') sink.write(chunk);
       }
     }
-    if (sink && file !== '/dev/null') await filesIn(run.state, run.io.files).write(file ?? '', sink.bytes());
+    if (sink && file !== '/dev/null') await write(file ?? '', sink.bytes(), { parents: request.createsDirectories });
     return 0;
   } catch (error) {
     if (run.signal?.aborted) return exitCodes.interrupted;

@@ -22,6 +22,7 @@ export interface Request {
   /** Where the body goes; undefined is standard output. */
   output?: string | undefined;
   remoteName: boolean;
+  createsDirectories: boolean;
   silent: boolean;
   showErrors: boolean;
   fail: boolean;
@@ -63,7 +64,7 @@ const supported = flagList(`s|silent S|show-error f|fail I|head i|include v|verb
   L|location k|insecure X|request= H|header= d|data= data-raw= data-binary= data-urlencode= json= o|output= u|user=
   w|write-out= m|max-time= connect-timeout= A|user-agent= b|cookie= c|cookie-jar= F|form= T|upload-file= r|range=
   e|referer= url= resolve= connect-to= D|dump-header= cacert= E|cert= key= h|help
-  remote-name-all fail-early g|globoff`);
+  remote-name-all create-dirs fail-early g|globoff`);
 const callSwitches = ['help', 'fail-early', 'globoff', 'remote-name-all'];
 /** These and unknown options are ignored, with a warning. */
 const ignored = flagList(`capath= retry= retry-delay= retry-max-time= cert-type= key-type= x|proxy= noproxy=
@@ -101,6 +102,7 @@ export async function readCommandLine(args: string[], run: CommandContext): Prom
     headers: new Headers(),
     data: [],
     remoteName: false,
+    createsDirectories: false,
     silent: false,
     showErrors: false,
     fail: false,
@@ -184,6 +186,7 @@ export async function readCommandLine(args: string[], run: CommandContext): Prom
     else if (option === 'insecure') request.tls.insecure = true;
     else if (option === 'dump-header') request.headerFile = value;
     else if (callSwitches.includes(option)) line.switches.add(option);
+    else if (option === 'create-dirs') request.createsDirectories = true;
     else if (option === 'silent') request.silent = true;
     else if (option === 'show-error') request.showErrors = true;
     else if (option === 'fail') request.fail = true;

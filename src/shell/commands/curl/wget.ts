@@ -75,6 +75,8 @@ async function save(url: string, name: string, flags: Flags, run: CommandContext
     flags.list(own).flatMap((value) => [option, value]),
   );
   if (flags.bool('no-check-certificate')) options.push('-k');
+  // -P creates its directory, but -O does not.
+  if (!flags.string('output-document')) options.push('--create-dirs');
   const code = await download(['-sSfLg', ...options, '-o', name, '--url', url], flags, run);
   if (code === 0 && name !== '-' && stdoutIsTty(run) && !flags.bool('quiet')) err(run, `'${name}' saved\n`);
   return code;

@@ -103,7 +103,7 @@ test('ssh-keygen writes a matching pair, and never overwrites one', async () => 
 });
 
 test('a file that holds no serial number is left alone', async () => {
-  expect(await run(`echo notes > serial; ${signCommand} -CAserial serial -CAcreateserial`)).toContain('unable to load');
+  expect(await run(`echo notes > serial; ${signCommand} -CAserial serial -CAcreateserial`)).toContain('Unable to load');
   expect(files.get('serial')).toBe('notes\n');
 });
 

@@ -4,7 +4,7 @@ import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { type CommandContext, out } from '../../command.ts';
-import { filesIn } from '../../filesystem.ts';
+import { filesIn, fileWriter } from '../../filesystem.ts';
 
 /** Operands are under ''. Repeated values are joined with newlines. */
 export type Options = Map<string, string>;
@@ -38,13 +38,15 @@ export function rejectUnknown(found: Options, known: RegExp): void {
   if (unknown) throw new Error(`the option ${unknown} is not supported here`);
 }
 
+const openError = (name: string) => new Error(`Can't open "${name}" for writing, No such file or directory`);
+
 export async function write(
   name: string | undefined,
   content: string | Uint8Array,
   run: CommandContext,
 ): Promise<void> {
   if (name === undefined) out(run, content);
-  else await filesIn(run.state, run.io.files).write(name, content);
+  else await fileWriter(run, openError)(name, content);
 }
 
 export async function bytesOf(name: string | undefined, run: CommandContext): Promise<Uint8Array> {

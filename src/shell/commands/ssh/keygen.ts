@@ -2,10 +2,11 @@
 
 import { flagList } from '../../../command/flags.ts';
 import { withCrypto } from '../../../env/crypto.ts';
+import { dirname } from '../../../files/path.ts';
 import { base64OfBytes, bytesOfBase64Url } from '../../../lib/encoding/base64.ts';
 import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
 import { out, type ShellCommand } from '../../command.ts';
-import { filesIn } from '../../filesystem.ts';
+import { filesIn, fileWriter } from '../../filesystem.ts';
 import { makeKeys, rsa } from '../openssl/keys.ts';
 import { type OptionSpec, takeOptions } from './options.ts';
 
@@ -40,8 +41,9 @@ export const sshKeygen: ShellCommand = async ([...args], run) => {
   const { e = '', n = '' } = await withCrypto((subtle) => subtle.exportKey('jwk', keys.publicKey));
   const blob = concat([toBytes('ssh-rsa'), bytesOfBase64Url(e), bytesOfBase64Url(n)].map(field));
   const comment = options.get('C') ?? `${run.state.get('USER')}@${run.state.get('HOSTNAME')}`;
-  await files.write(path, pem);
-  await files.write(`${path}.pub`, `ssh-rsa ${base64OfBytes(blob)} ${comment}\n`);
+  const write = fileWriter(run, () => new Error(`Saving key "${path}" failed: No such file or directory`));
+  await write(path, pem, { parents: dirname(path) === `${run.state.home}/.ssh` });
+  await write(`${path}.pub`, `ssh-rsa ${base64OfBytes(blob)} ${comment}\n`);
   if (!options.has('q'))
     out(run, `Your identification has been saved in ${path}\nYour public key has been saved in ${path}.pub\n`);
   return 0;

@@ -55,7 +55,7 @@ const sudo: NodeCommand = async (args, run, node) => {
   const user = [...flags.list('user'), ...flags.list('group')].find((name) => name !== 'root');
   if (user !== undefined) throw new Error(`unknown user ${user}`);
   if (words.length === 0) return flags.bool('login') || flags.bool('shell') ? loginShell(node, '', run) : 0;
-  return run.words(/^\w+=/.test(words[0]!) ? ['env', ...words] : words, run);
+  return run.words(/^\w+=/.test(words[0]!) ? ['env', ...words] : words, { ...run, lookup: 'command' });
 };
 
 const su: NodeCommand = async (args, run, node) => {

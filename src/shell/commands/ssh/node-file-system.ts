@@ -1,7 +1,6 @@
 // A node's files as the shell's file system. Calls that NodeFiles lacks run BusyBox in the guest of a Linux node.
-// Unlike in a FileTree, ".." is resolved lexically, a write creates missing parents and is durable at once, `readdir`
-// describes a link by its target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last
-// write.
+// Unlike in a FileTree, ".." is resolved lexically, a write is durable at once, `readdir` describes a link by its
+// target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last write.
 
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { type FileInfo, isWithin } from '../../../cri/node-files.ts';
@@ -128,8 +127,10 @@ export function nodeFileSystem(node: NodeClient): ShellFiles {
       const stats = await fs.stat(path);
       return fail(stats?.type === 'directory' ? 'EISDIR' : 'ENOENT', path);
     },
-    writeFile: async (path, content, options) =>
-      files.write(normalize(path), content, options?.mode).catch((error) => rethrow(error, path)),
+    async writeFile(path, content, options) {
+      if (!(await files.stat(dirname(normalize(path))))) fail('ENOENT', path);
+      await files.write(normalize(path), content, options?.mode).catch((error) => rethrow(error, path));
+    },
     async appendFile(path, content) {
       const before = (await files.read(normalize(path))) ?? new Uint8Array();
       return fs.writeFile(path, concat([before, toBytes(content)]));

@@ -44,6 +44,12 @@ test.each([
     'ssh node-1 \'mkdir t; cd t; echo a > f; chmod 600 f; sed -i.bak "s/a/\\U&/" f; tar czf z f; tar xzOf z; stat -c %a f; ls\'',
     'A\n600\nf\nf.bak\nz\n',
   ],
+  ["ssh node-1 '{ echo ran >&3 > /opt/no/f; } 3>&1 2>&1; echo $?'", 'bash: /opt/no/f: No such file or directory\n1\n'],
+  ["ssh node-1 'echo a | tee /etc/sysctl.d/k8s.conf > /etc/modules-load.d/k8s.conf; cat /etc/*.d/k8s.conf'", 'a\na\n'],
+  [
+    'ssh node-1 \'printf "#!/usr/bin/env bash\\nhostname" > e; ./e 2>&1; chmod +x e; ./e\'',
+    'bash: ./e: Permission denied\nnode-1\n',
+  ],
   ['timeout 1 ssh node-1 sleep 100; echo $?', '124\n'],
   [
     'mkdir -p d/e; echo 1 > d/e/f; scp -r d node-1:/opt; scp -r node-1:/opt/d node-2:; scp -r node-2:~/d back; cat back/e/f',

@@ -24,6 +24,8 @@ export interface CommandRecord {
   /** Only the program, if the words exceed `maxWordBytes`. */
   words: string[];
   folder: string;
+  /** See `hintAfterError`. */
+  hint?: string | undefined;
   node: ShellIo['node'];
   started: number;
   /** The end of its error output. */
@@ -122,6 +124,7 @@ export async function runRecorded(words: string[], run: CommandContext, execute:
   if (programOf(command) === 'why') run.internal = true;
   run.command = command;
   const code = await execute();
+  if (command.hint) io.hint?.(command.hint);
   if (run.internal) return code;
 
   command.wasInterrupted = run.signal?.aborted;

@@ -1,7 +1,9 @@
 // execve: the shell runs the command, so `xargs` and `find -exec` can start kubectl as well as other programs.
 
+import { isExecutable } from '../../../files/mode.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { capture } from '../../command.ts';
+import { capture, hintAfterError } from '../../command.ts';
+import { shellOnlyNameHint } from '../../commands/unsupported.ts';
 import { runUntilExit } from '../../interpreter/exit.ts';
 import { Input, type Output } from '../../interpreter/streams.ts';
 import { AT, fail, O, SIG, SystemError } from '../protocol.ts';
@@ -34,13 +36,14 @@ export async function exec(process: Process, path: string, argv: string[], envir
   const { run, files } = program;
   const name = programPath.exec(path)?.groups?.name;
   await files.publish();
-  if (!name && (await files.stat(process.pathOf([AT.FDCWD, path]), true)).type !== 'file') fail('EACCES');
+  if (!name) {
+    const { type, mode } = await files.stat(process.pathOf([AT.FDCWD, path]), true);
+    if (type !== 'file' || !isExecutable(mode)) fail('EACCES');
+  }
 
   const state = run.state.ofScript();
   state.folder = process.folder;
   state.umask = process.umask;
-  // Unlike on Linux, the command may be a shell function, as in earlier releases.
-  state.functions.inherit(run.state.functions);
   for (const variable of Object.keys(state.environment())) state.unset(variable);
   for (const [variable = '', ...value] of environment.map((entry) => entry.split('='))) {
     if (variable === 'PWD') continue;
@@ -48,7 +51,10 @@ export async function exec(process: Process, path: string, argv: string[], envir
     state.exported.add(variable);
   }
   if (program.timeZone) state.set('TZ', run.state.get('TZ') ?? '');
-  if (name && !run.io.node && !(await capture(['type', '-t', name], { ...run, state }))) fail('ENOENT');
+  if (name && !run.io.node && !(await capture(['type', '-P', name], { ...run, state }))) {
+    hintAfterError(run, shellOnlyNameHint(name, run.state));
+    fail('ENOENT');
+  }
 
   const inputs = new Map<number, Input>();
   const outputs = new Map<number, Output>();
@@ -61,6 +67,8 @@ export async function exec(process: Process, path: string, argv: string[], envir
   inputs.delete(0);
   const inner = { ...run, state, signal, input, inputs, outputs, inCondition: false };
   process.setMemory(0);
-  const code = await runUntilExit(inner, () => run.words([name ?? path, ...argv.slice(1)], inner));
+  const code = await runUntilExit(inner, () =>
+    run.words([name ?? path, ...argv.slice(1)], { ...inner, lookup: 'command' }),
+  );
   await process.exit({ code });
 }

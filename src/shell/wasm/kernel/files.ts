@@ -6,7 +6,7 @@ import { absolute, dirname, home } from '../../../files/path.ts';
 import { namingFile, type ShellFiles } from '../../../files/shell-files.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import type { CommandContext } from '../../command.ts';
-import { filesIn, withParents } from '../../filesystem.ts';
+import { filesIn } from '../../filesystem.ts';
 import { type Attributes, fail } from '../protocol.ts';
 import { Draft } from './draft.ts';
 
@@ -46,7 +46,8 @@ export function attributesOf({ type, mode, mtime, nlink, size, ino }: Stats, pat
 
 export class Files {
   readonly fs: ShellFiles;
-  readonly isLenient: boolean;
+  /** The last path that could not be created because its directory is missing. */
+  withoutParent: string | undefined;
   readonly #run: CommandContext;
   readonly #drafts = new Map<string, Draft>();
   #draftBytes = 0;
@@ -55,9 +56,8 @@ export class Files {
   #failure: { error: unknown; wasReturned: boolean } | undefined;
   #cancelTimer: Cancel | undefined;
 
-  constructor(run: CommandContext, isLenient: boolean) {
+  constructor(run: CommandContext) {
     this.fs = filesIn(run.state, run.io.files);
-    this.isLenient = isLenient;
     this.#run = run;
   }
 
@@ -91,12 +91,10 @@ export class Files {
   }
 
   /** Checks the directory in which `path` is to be created. */
-  async prepareParent(path: string): Promise<void> {
-    const check = async () => {
-      const parent = await this.find(dirname(path), true);
-      if (parent?.type !== 'directory') throw new FileError(parent ? 'ENOTDIR' : 'ENOENT', path);
-    };
-    await (this.isLenient ? withParents(path, this.#run, check) : check());
+  async checkParent(path: string): Promise<void> {
+    const parent = await this.find(dirname(path), true);
+    if (!parent) this.withoutParent = path;
+    if (parent?.type !== 'directory') throw new FileError(parent ? 'ENOTDIR' : 'ENOENT', path);
   }
 
   /** Called before a removal, because a program such as gzip removes the original of what it has written. */

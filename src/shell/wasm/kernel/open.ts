@@ -116,7 +116,7 @@ const newFile = (path: string, mode: number, mtime: number) =>
 
 async function create(files: Files, path: string, flags: number, mode: number, now: number): Promise<Draft> {
   if (/\/\.{0,2}$/.test(path)) fail(path.endsWith('/') ? 'EISDIR' : 'ENOENT');
-  await files.prepareParent(path);
+  await files.checkParent(path);
   if (flags & O.APPEND) {
     // Created at once, so that programs which append concurrently do not replace each other's output.
     await files.changing().appendFile(path, '');

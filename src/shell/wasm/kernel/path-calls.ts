@@ -1,7 +1,6 @@
 // The system calls that name a file.
 
 import { absolute } from '../../../files/path.ts';
-import { err } from '../../command.ts';
 import { AT, type Attributes, fail, type Location, O } from '../protocol.ts';
 import type { OpenFile } from './descriptors.ts';
 import { openFile } from './open.ts';
@@ -41,7 +40,7 @@ export function pathCalls(process: Process) {
   async function unusedPath(location: Location): Promise<string> {
     const path = process.pathOf(location);
     if (special(path) || (await files.find(path, false))) fail('EEXIST');
-    await files.prepareParent(path);
+    await files.checkParent(path);
     return path;
   }
 
@@ -62,12 +61,6 @@ export function pathCalls(process: Process) {
       if (wanted & X_OK && !(mode & 0o111)) fail('EACCES');
     },
     async mkdir(location: Location, mode: number): Promise<void> {
-      if (
-        files.isLenient &&
-        program.name === 'mkdir' &&
-        (await files.find(process.pathOf(location), true))?.type === 'directory'
-      )
-        return err(run, `warning: the directory ${location[1]} already exists. On Linux, mkdir fails without -p.\n`);
       await files.changing().mkdir(await unusedPath(location), { mode: mode & ~process.umask });
     },
     async remove(location: Location, isDirectory: boolean): Promise<void> {
@@ -92,7 +85,7 @@ export function pathCalls(process: Process) {
       if (old && !replaces) fail('EEXIST');
       if (endsInDots(from) || endsInDots(to)) fail('EBUSY');
       if (type !== 'directory' && to.endsWith('/')) fail('ENOTDIR');
-      if (!old) await files.prepareParent(to);
+      if (!old) await files.checkParent(to);
       const draft = files.draftAt(from);
       // One write replaces the target, so neither the editor nor a kubelet sees the temporary file of `sed -i`.
       const isDirect = draft?.kind === 'temporary' && (!old || (old.type === 'file' && old.nlink === 1));

@@ -2,9 +2,13 @@
 
 import { flagList } from '../../../command/flags.ts';
 import { scan } from '../../../command/scan.ts';
-import { type CommandContext, err } from '../../command.ts';
-import { type Dialect, PerlSyntax } from './perl-syntax.ts';
-import { rewriteAwk, rewriteSed } from './scripts.ts';
+import { type Dialect, hintForPattern } from './perl-syntax.ts';
+import { patternsInAwk, patternsInSed } from './scripts.ts';
+
+interface Pattern {
+  source: string;
+  dialect: Dialect;
+}
 
 const maxScannedLength = 10_000;
 
@@ -27,51 +31,41 @@ function dialectOf(regexType: string): Dialect {
   return /emacs|default/.test(regexType) ? 'emacs' : 'basic';
 }
 
-function rewriteFind(args: string[], syntax: PerlSyntax): string[] {
+function* patternsOfFind(args: string[]): Iterable<Pattern> {
   let dialect: Dialect = 'emacs';
-  return args.map((arg, index) => {
+  for (const [index, arg] of args.entries()) {
     const option = args[index - 1] ?? '';
     if (option === '-regextype') dialect = dialectOf(arg);
-    return /^-i?regex$/.test(option) ? syntax.pattern(arg, dialect) : arg;
-  });
+    if (/^-i?regex$/.test(option)) yield { source: arg, dialect };
+  }
 }
 
-function rewriteScripts(program: keyof typeof options, name: string, args: string[], syntax: PerlSyntax): string[] {
+const patternsIn = { grep: (text: string) => text.split('\n'), sed: patternsInSed, awk: patternsInAwk };
+
+function* patternsOfScripts(program: keyof typeof options, name: string, args: string[]): Iterable<Pattern> {
   // The rest of sed's -i is a suffix, not more options.
   const words = program === 'sed' ? args.map((arg) => arg.replace(/^(-[nErsuz]*i).+/, '$1')) : args;
   const tokens = [...scan(words, options[program], { style: 'getopt', passesArguments: program === 'awk' })];
   const flagsAmong = (letters: string) =>
     tokens.filter((token) => token.type === 'flag').filter(({ spec }) => spec.short && letters.includes(spec.short));
-  if (program === 'grep' && flagsAmong('FP').length > 0) return args;
-  const dialect = name === 'egrep' || flagsAmong('Er').length > 0 ? 'extended' : 'basic';
-  const rewrite = {
-    grep: (text: string) => text.replace(/.+/g, (line) => syntax.pattern(line, dialect)),
-    sed: (text: string) => rewriteSed(text, dialect, syntax),
-    awk: (text: string) => rewriteAwk(text, syntax),
-  }[program];
+  if (program === 'grep' && flagsAmong('FP').length > 0) return;
+  const isExtended = program === 'awk' || name === 'egrep' || flagsAmong('Er').length > 0;
 
   const scripts =
     flagsAmong('ef').length > 0 ? flagsAmong('e') : tokens.filter((token) => token.type === 'operand').slice(0, 1);
-  const result = [...args];
-  for (const [index, { at, value, type }] of scripts.entries()) {
+  for (const [index, { value }] of scripts.entries()) {
     // After sed's a\, i\ or c\, the next script is text, not commands.
     if (scripts[index - 1]?.value.endsWith('\\')) continue;
-    const isValueInNextWord = type === 'flag' && /^(-[^-e]*e|--[^=]+)$/.test(args[at]!);
-    const position = isValueInNextWord ? at + 1 : at;
-    const rewritten = rewrite(value);
-    if (rewritten !== value) result[position] = args[position]!.slice(0, -value.length) + rewritten;
+    for (const source of patternsIn[program](value)) yield { source, dialect: isExtended ? 'extended' : 'basic' };
   }
-  return result;
 }
 
-/** Prints hints about Perl's syntax, and returns the arguments with as much of it translated as possible. */
-export function withPosixRegexes(name: string, args: string[], run: CommandContext): string[] {
+/** The correction for the first piece of Perl's syntax in a command's patterns. */
+export function perlSyntaxHint(name: string, args: string[]): string | undefined {
   const program = programAliases.get(name) ?? name;
-  if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return args;
+  if (program !== 'find' && program !== 'grep' && program !== 'sed' && program !== 'awk') return undefined;
   // Scanning cannot be interrupted, and is quadratic at worst.
-  if (args.some((arg) => arg.length > maxScannedLength)) return args;
-  const syntax = new PerlSyntax(program);
-  const result = program === 'find' ? rewriteFind(args, syntax) : rewriteScripts(program, name, args, syntax);
-  for (const message of syntax.messages) err(run, `${message}\n`);
-  return result;
+  if (args.some((arg) => arg.length > maxScannedLength)) return undefined;
+  const patterns = program === 'find' ? patternsOfFind(args) : patternsOfScripts(program, name, args);
+  return [...patterns].map(({ source, dialect }) => hintForPattern(source, dialect, program)).find(Boolean);
 }

@@ -1,34 +1,34 @@
-// Locates the regular expressions in sed and awk scripts. All other text is left as it is.
+// Locates the regular expressions in sed and awk scripts.
 
-import { bracket, type Dialect, type PerlSyntax } from './perl-syntax.ts';
+import { bracket } from './perl-syntax.ts';
 
-export function rewriteSed(script: string, dialect: Dialect, syntax: PerlSyntax): string {
+export function patternsInSed(script: string): string[] {
   let at = 0;
-  let result = '';
-  /** Consumes the match of the pattern `source`, and appends it to the result after rewriting. */
-  function take(source: string, rewrite = (text: string) => text): string {
+  /** Consumes the match of the pattern `source`. */
+  function take(source: string): string {
     const sticky = new RegExp(source, 'ys');
     sticky.lastIndex = at;
     const [text = ''] = sticky.exec(script) ?? [];
     at += text.length;
-    result += rewrite(text);
     return text;
   }
   /** Consumes the text up to the delimiter, and the delimiter. A match of `unit` is skipped as a whole. */
-  function until(delimiter: string, rewrite?: (text: string) => string, unit = '\\\\.'): void {
-    take(`(?:(?!${delimiter.replace(/\W/, '\\$&')})(?:${unit}|.))*`, rewrite);
+  function until(delimiter: string, unit = '\\\\.'): string {
+    const text = take(`(?:(?!${delimiter.replace(/\W/, '\\$&')})(?:${unit}|.))*`);
     take('.');
+    return text;
   }
-  const pattern = (delimiter: string) => until(delimiter, (text) => syntax.pattern(text, dialect), `\\\\.|${bracket}`);
+  const patterns: string[] = [];
+  const takePattern = (delimiter: string) => patterns.push(until(delimiter, `\\\\.|${bracket}`));
 
   while (at < script.length) {
     const command = take('.');
-    if (command === '/') pattern(command);
-    else if (command === '\\') pattern(take('.'));
+    if (command === '/') takePattern(command);
+    else if (command === '\\') takePattern(take('.'));
     else if (command === 's') {
       const delimiter = take('.');
-      pattern(delimiter);
-      until(delimiter, (text) => syntax.references(text));
+      takePattern(delimiter);
+      until(delimiter);
       take('[gpiImMe\\d]*');
     } else if (command === 'y') {
       const delimiter = take('.');
@@ -38,23 +38,15 @@ export function rewriteSed(script: string, dialect: Dialect, syntax: PerlSyntax)
     else if ('#erRwW'.includes(command)) take('[^\\n]*');
     else if (':btT'.includes(command)) take('[^;\\n]*');
   }
-  return result;
+  return patterns;
 }
 
 const string = String.raw`"(?:\\.|[^"\\])*"`;
 /** A slash after an operand is a division. */
 const regexStart = String.raw`/(?<=(?:^|[\n(,{};~!&|=?:]|\b(?:print|case|return))[ \t]*/)`;
-/** A comment, a string, or a regular expression constant. Captures `gensub(`, the pattern and a string argument. */
-const awkToken = new RegExp(
-  String.raw`#.*|${string}|(gensub\(\s*)?${regexStart}((?:\\.|${bracket}|[^/\\[\n])*)/?(\s*,\s*${string})?`,
-  'g',
-);
+/** A comment, a string, or a regular expression constant. */
+const awkToken = new RegExp(String.raw`#.*|${string}|${regexStart}(?<pattern>(?:\\.|${bracket}|[^/\\[\n])*)/?`, 'g');
 
 /** Covers regular expression constants, not strings. */
-export const rewriteAwk = (script: string, syntax: PerlSyntax): string =>
-  script.replace(awkToken, (all, gensub = '', pattern?: string) => {
-    if (pattern === undefined) return all;
-    const rest = all.slice(gensub.length + pattern.length + 1);
-    const rewritten = syntax.pattern(pattern, 'extended');
-    return `${gensub}/${rewritten}${gensub ? syntax.references(rest, /(\\\\)(\\?.)/g) : rest}`;
-  });
+export const patternsInAwk = (script: string): string[] =>
+  [...script.matchAll(awkToken)].flatMap(({ groups }) => groups?.pattern ?? []);

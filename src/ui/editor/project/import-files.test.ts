@@ -33,6 +33,11 @@ test('archives and UTF-8 text keep their bytes, and scripts get LF line endings'
   expect(files.list.map(({ bytes }) => bytes)).toEqual([chart, toBytes('\ufeffa: 1\r\n'), toBytes('ls\n')]);
 });
 
+test('a #! script is executable', async () => {
+  const { files } = await imported({ run: '#!/bin/sh', 'a.yaml': '' });
+  expect(['run', 'a.yaml'].map((name) => files.tree.stat(`/home/you/${name}`)?.mode)).toEqual([0o755, 0o644]);
+});
+
 test('a file that does not fit is named, and the others are opened', async () => {
   const { files, notice } = await imported({ big: 'x'.repeat(20_000), small: 'x' });
   expect(notice).toContain('big: No space left on device');

@@ -1,6 +1,7 @@
 // Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
 
 import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
+import { scriptMode } from '../../../files/mode.ts';
 import { pathOf } from '../../../files/path.ts';
 import { formatMegabytes, sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { decodeDocument } from '../../../lib/encoding/document.ts';
@@ -81,7 +82,7 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
   };
   for (const [name, { bytes }] of read) {
     try {
-      files.tree.writeFile(pathOf(name), bytes, { parents: true });
+      files.tree.writeFile(pathOf(name), bytes, { parents: true, ...scriptMode(bytes) });
     } catch (error) {
       fail(name, error);
     }

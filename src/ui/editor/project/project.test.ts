@@ -19,7 +19,7 @@ function open(names: string[], tree = new FileTree()) {
 
 test('a folder that a command fills takes one tab, which typing keeps', async () => {
   const { files } = open(['a']);
-  for (let i = 0; i < 20; i++) await files.forKubectl().write(`chart/${i}.yaml`, '');
+  for (let i = 0; i < 20; i++) await files.forKubectl().write(`chart/${i}.yaml`, '', { parents: true });
   files.typed('chart/19.yaml', 'edited');
   files.show('chart/0.yaml', { preview: true });
   expect(files.tabs.names).toEqual(['a', 'chart/19.yaml', 'chart/0.yaml']);

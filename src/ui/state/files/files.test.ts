@@ -41,6 +41,14 @@ function give(files: EditorFiles, owner: string, name: string, options = {}) {
   giveLessonFiles(files, { ...defaults, owner, startFiles: [{ name, text: owner }], ...options });
 }
 
+test('a script that is provided is executable, and one that is typed is not', async () => {
+  const files = open({ typed: '' });
+  files.put('provided', '#!/bin/sh');
+  files.typed('typed', '#!/bin/sh');
+  await files.flush();
+  expect(['provided', 'typed'].map((name) => files.tree.stat(`/home/you/${name}`)?.mode)).toEqual([0o755, 0o644]);
+});
+
 test('text that does not fit stays in the editor, reaches kubectl and is saved once there is space', async () => {
   const files = open({ big: 'x'.repeat(900), a: 'old' }, new FileTree({ capacity: 1000 }));
   const text = 'a'.repeat(500);
@@ -174,7 +182,7 @@ test.each(['web.yaml', 'my web.yaml'])('a lesson renames the learner’s own %s,
 test('a stashed lesson file keeps its bytes across a reload', async () => {
   const first = open();
   give(first, 'one', 'app/data');
-  await first.forKubectl().write('app/data', binary);
+  await first.forKubectl().write('app/data', binary, { parents: true });
   give(first, 'two', 'app');
   const files = open({}, first.tree);
   expect(files.names).toEqual(['app']);

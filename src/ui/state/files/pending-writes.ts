@@ -2,6 +2,7 @@
 // held here and retried. If it is still refused when the page closes, it waits in localStorage for the next load.
 
 import type { FileTree } from '../../../files/file-tree.ts';
+import { scriptMode } from '../../../files/mode.ts';
 import { nameOf, pathOf, unusedPath } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
@@ -128,7 +129,9 @@ export class PendingWrites {
   async #attempt(name: string, write: Write, typing = true): Promise<void> {
     const path = pathOf(name);
     try {
-      this.#tree.writeFile(path, write.text, { parents: true, typing });
+      // A script that a lesson provides is executable. One that the learner types is not.
+      const isProvided = !typing && !this.#tree.lstat(path);
+      this.#tree.writeFile(path, write.text, { parents: true, typing, ...(isProvided && scriptMode(write.text)) });
       await this.#tree.sync([path]);
       if (this.#writes.get(name) === write) this.discard(name);
     } catch (error) {

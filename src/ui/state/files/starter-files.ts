@@ -2,6 +2,7 @@
 //
 // Invariant: a file is given once. A later version replaces it only if the learner has not edited, moved or deleted it.
 
+import { scriptMode } from '../../../files/mode.ts';
 import { pathOf } from '../../../files/path.ts';
 import { checksum } from '../../../lib/encoding/checksum.ts';
 import { readStored, writeStored } from '../local-storage.ts';
@@ -25,8 +26,7 @@ export async function giveStarterFiles(files: EditorFiles, starter: readonly [st
         const wasChangedByLearner = previous !== undefined && current !== previous;
         if (wasChangedByLearner) continue;
         const path = pathOf(previous === undefined ? files.freeName(files.storableName(name)) : name);
-        const isScript = String.fromCharCode(...bytes.subarray(0, 2)) === '#!';
-        files.tree.writeFile(path, bytes, { parents: true, ...(isScript && { mode: 0o755 }) });
+        files.tree.writeFile(path, bytes, { parents: true, ...scriptMode(bytes) });
         written.push(path);
       }
       given.set(name, latest);
