@@ -1,7 +1,9 @@
 // Fails when the recorded durations no longer fit. See "Budgets" in docs/contributing/testing.md.
 
 import { globSync } from 'tinyglobby';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { sleep } from '../../src/env/clock.ts';
+import { Simulation } from '../../src/env/simulated/simulation.ts';
 import { coreFiles } from './core.ts';
 import { costOf, readDurations } from './durations.ts';
 import { schedule } from './schedule.ts';
@@ -43,10 +45,10 @@ function secondsOf({ name, suite }: Step): number {
 
 test.each([1, 2, 3, 4, 5])('the release sample of seed %i is within its budget', async (seed) => {
   const steps = await selectSteps(['release'], [], seed);
-  vi.useFakeTimers({ now: 0 });
-  onTestFinished(() => void vi.useRealTimers());
-  const run = schedule(steps, 4, (step) => new Promise((resolve) => setTimeout(resolve, secondsOf(step) * 1000)));
-  await vi.runAllTimersAsync();
-  await run;
-  expect(Date.now() / 1000, 'sample fewer steps in scripts/test/release-steps.ts').toBeLessThanOrEqual(budgets.release);
+  const simulation = new Simulation();
+  const start = simulation.now();
+  const run = schedule(steps, 4, (step) => sleep(simulation, secondsOf(step) * 1000));
+  await simulation.finish(run, Number.POSITIVE_INFINITY);
+  const seconds = (simulation.now() - start) / 1000;
+  expect(seconds, 'sample fewer steps in scripts/test/release-steps.ts').toBeLessThanOrEqual(budgets.release);
 });

@@ -37,9 +37,11 @@ test('a read that fails or hangs neither blocks the removal nor loses the log', 
   expect(await removed.evidenceOf('a')?.imageFiles()).toBeUndefined();
 });
 
-test('only the last 20 containers are kept', () => {
-  const removed = new RemovedContainers(new Serial());
+test('only the last 20 containers are kept', async () => {
+  const changes = new Serial();
+  const removed = new RemovedContainers(changes);
   for (let id = 0; id <= 20; id++) removed.add(failed(String(id)), broken, clock);
   expect(removed.records()).toHaveLength(20);
   expect(removed.evidenceOf('0')).toBeUndefined();
+  await changes.ended();
 });

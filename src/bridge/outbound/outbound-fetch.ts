@@ -8,7 +8,7 @@
 import { lookup as systemLookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
 import { sleep } from '../../env/clock.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
+import { realClock } from '../../env/scaled-clock.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { newResponse } from '../../lib/http/new-response.ts';
 import { isPublicAddress } from './addresses.ts';
@@ -50,7 +50,6 @@ export type OutboundFetch = (
   signal?: AbortSignal,
 ) => Promise<Response>;
 
-const clock = new ScaledClock();
 const redirects = new Set([301, 302, 303, 307, 308]);
 const maxRedirects = 5;
 /** ms to wait for a name that the proxy can resolve instead. */
@@ -71,7 +70,7 @@ export function createOutboundFetch({
   timeout = 30_000,
   lookup = resolveName,
   env = {},
-  connect = createTransport(clock),
+  connect = createTransport(realClock),
 }: OutboundOptions = {}): OutboundFetch {
   const allowed = new Set(allow.map((host) => host.toLowerCase()));
   const isAllowed = (url: URL) => allowed.has(url.host) || allowed.has(url.hostname);
@@ -79,8 +78,8 @@ export function createOutboundFetch({
   let nat64: { prefixes: Promise<Nat64Prefix[]>; expires: number } | undefined;
 
   function nat64Prefixes(): Promise<Nat64Prefix[]> {
-    if (!nat64 || nat64.expires < clock.now())
-      nat64 = { prefixes: lookup(discoveryName).then(prefixesIn, () => []), expires: clock.now() + nat64Lifetime };
+    if (!nat64 || nat64.expires < realClock.now())
+      nat64 = { prefixes: lookup(discoveryName).then(prefixesIn, () => []), expires: realClock.now() + nat64Lifetime };
     return nat64.prefixes;
   }
 
@@ -115,7 +114,7 @@ export function createOutboundFetch({
     // The proxy gets the name if that is safe: proxies filter by name, and on some networks only they can resolve it.
     const passesName = proxy && url.protocol === 'https:' && !url.port && !localName.test(name);
     const addresses = passesName
-      ? await Promise.race([resolve(url).catch(() => []), sleep(clock, proxiedLookupTimeout).then(() => [])])
+      ? await Promise.race([resolve(url).catch(() => []), sleep(realClock, proxiedLookupTimeout).then(() => [])])
       : await resolve(url);
     const prefixes = addresses.some(isIPv6) ? await nat64Prefixes() : [];
     if (!addresses.every((address) => isPublicAddress(address, prefixes)))
@@ -132,10 +131,10 @@ export function createOutboundFetch({
       if (reason) throw new OutboundError(reason, 'refused');
       const destination = await destinationOf(url);
       const limit = new AbortController();
-      let cancel = clock.after(timeout, () => limit.abort());
+      let cancel = realClock.after(timeout, () => limit.abort());
       const resetTimeout = () => {
         cancel();
-        cancel = clock.after(timeout, () => limit.abort());
+        cancel = realClock.after(timeout, () => limit.abort());
       };
       const stop = signal ? AbortSignal.any([signal, limit.signal]) : limit.signal;
       let response: Response;
