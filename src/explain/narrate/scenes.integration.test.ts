@@ -63,6 +63,21 @@ it('narrates one step of a rollout in full, then summarizes the other pods', asy
   expect(lines.at(-1)).toMatch(/^The other pods follow the same steps: \d more run now, and \d were stopped\.$/);
 });
 
+it('starts with the user when kube-proxy syncs for another reason between two of their writes', async () => {
+  const createService = (namespace: string) =>
+    send('POST', `/api/v1/namespaces/${namespace}/services`, {
+      metadata: { name: 'web' },
+      spec: { selector: { app: 'web' }, ports: [{ port: 80 }] },
+    });
+  await send('POST', '/api/v1/namespaces/default/configmaps', { metadata: { name: 'settings' } });
+  await createService('kube-system');
+  await cluster.simulation.run(2000);
+  await createService('default');
+  const lines = await narration();
+  expect(lines[0]).toBe('You created ConfigMap settings and Service web.');
+  expect(lines.at(-1)).toContain('update the kube-proxy rules');
+});
+
 it('narrates unschedulable pods and failures', async () => {
   const container = { name: 'main', image: 'busybox', resources: { requests: { cpu: '64' } } };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'huge' }, spec: { containers: [container] } };

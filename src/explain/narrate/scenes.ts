@@ -149,12 +149,14 @@ function describeEffects(effects: readonly Effect[]): string {
   return parts.length > 0 ? `Meanwhile: ${parts.join(', ')}.` : '';
 }
 
-/** Keeps each node's last kube-proxy sync before the user's next action. */
+/** Keeps each node's last kube-proxy sync before the user's next action, which may have several writes. */
 function withoutEarlySyncs(events: readonly TraceEvent[]): TraceEvent[] {
+  const writes = events.filter(isYours);
+  const actionStarts = new Set(writes.filter(({ time }, i) => time - (writes[i - 1]?.time ?? 0) >= maxGapMs));
   const synced = new Set<string>();
   const retained: TraceEvent[] = [];
   for (const event of events.toReversed()) {
-    if (isYours(event)) synced.clear();
+    if (actionStarts.has(event)) synced.clear();
     if (event.gate === 'sync proxy') {
       if (synced.has(event.component)) continue;
       synced.add(event.component);
