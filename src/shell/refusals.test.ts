@@ -65,6 +65,7 @@ test.each<[line: string, code: number, error: string, hint: string]>([
   ['touch f; head f -3', 1, 'head: invalid trailing option -- 3', '-n 3'],
   ['touch f; tail -3 f f', 1, 'tail: option used in invalid context -- 3', '-n 3'],
   ["touch f; sed -i '' -e p f", 2, "sed: can't read : No such file or directory", "Remove the ''"],
+  ['timeout 500ms true', 125, "timeout: invalid time interval '500ms'", 'such as 0.5'],
   ["printf '--- a'", 2, 'bash: printf: --: invalid option', 'printf -- FORMAT'],
   ["sed -E 's/(?:a)b//'", 1, 'sed: -e expression #1, char 10: Invalid preceding regular expression', 'Use (...)'],
   ["echo ab | grep -E '(?i)AB'", 1, 'grep: warning: ? at start of expression', 'use -i'],

@@ -56,9 +56,10 @@ const watch: ShellCommand = async (args, run) => {
 
 const timeout: ShellCommand = async (args, run) => {
   const [time = '', ...command] = parseWrapper('timeout', args, run).words;
-  const interval = parseInterval(time) || Number.parseFloat(time) * 1000;
+  const interval = parseInterval(time);
   if (Number.isNaN(interval) || command.length === 0) {
     err(run, `timeout: invalid time interval '${time}'\n`);
+    if (Number.isNaN(interval)) run.io.hint?.('Write a number with an optional s, m, h or d, such as 0.5 or 2m.');
     return exitCodes.timeoutFailed;
   }
   if (interval === 0) return runProgram(command, run);
