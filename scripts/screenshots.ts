@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { PNG } from 'pngjs';
+import { parseFlags } from '../src/cli/dispatch.ts';
 import { readPageFlags, openPage as servePage } from '../src/cli/page.ts';
 import { runAcrossRacks } from '../test/e2e/across-racks.ts';
 import { choose, ok, openPage, seeOnScreen, waitFor } from '../test/e2e/drydock.ts';
@@ -152,7 +153,7 @@ async function network(page: Page): Promise<void> {
   save('network.png', await capture(page, pane, false));
 }
 
-const { host, port, outside } = readPageFlags(['--offline', '--port=0']);
+const { host, port, outside } = readPageFlags(parseFlags(['--offline', '--port=0']));
 const site = await servePage({ directory: join(root, 'dist'), host, port, outside });
 const browser = await chromium.launch({
   executablePath: chromiumPath,

@@ -19,6 +19,8 @@ async function load(entry) {
   return import(pathToFileURL(await bundle(entry)).href);
 }
 
+const parseFlags = async () => (await load('src/cli/dispatch.ts')).parseFlags(process.argv.slice(2));
+
 /** npm runs scripts in the repository, whatever the user's directory is. */
 const fromUserDirectory = (path) => resolve(process.env.INIT_CWD ?? '', path);
 
@@ -33,7 +35,7 @@ async function buildPage(options) {
 /** Resolves to a function that starts the server if that must wait for the images, which a course may build on. */
 async function servePage() {
   const { readPageFlags, servePageFrom } = await load('src/cli/page.ts');
-  const flags = readPageFlags(process.argv.slice(2));
+  const flags = readPageFlags(await parseFlags());
   flags.course &&= fromUserDirectory(flags.course);
   await buildPage();
   const serve = () => servePageFrom(flags.directory ?? join(root, 'dist'), flags, 100);
@@ -94,9 +96,9 @@ async function buildSiteForUp(waitsForAllImages) {
   return join(root, 'dist');
 }
 
-async function up(args) {
+async function up() {
   const { readUpFlags, upFrom } = await load('src/cli/up.ts');
-  const flags = readUpFlags(args);
+  const flags = readUpFlags(await parseFlags());
   flags.course &&= fromUserDirectory(flags.course);
   await upFrom(flags, () => buildSiteForUp(flags.course !== undefined));
 }
@@ -121,5 +123,5 @@ await ensureDependencies();
 const [command, ...commandArgs] = process.argv.slice(2);
 const asksForHelp = commandArgs.includes('--help') || commandArgs.includes('-h');
 if (command === 'down' || (command === 'up' && asksForHelp)) await load('src/cli/main.ts');
-else if (command === 'up') await up(commandArgs).catch(fail);
+else if (command === 'up') await up().catch(fail);
 else await start();

@@ -14,7 +14,7 @@ const allowed = {
   'addons/system-namespaces.ts': 'the first paint needs them without loading the registry',
   'api/support/ingress-annotations.ts': 'the API server warns about them, and cannot import add-ons',
   'api/support/kinds.ts': 'says which component acts on each built-in kind',
-  'cli/help.ts': 'an example',
+  'cli/commands.ts': 'an example',
   'cluster/config/config.ts': 'the preset with racks enables its network add-on',
   'explain/request/tls.ts': "a pod's client does not report that it got this controller's default certificate",
   'helm/chart/scaffold.ts': "upstream's helm create writes an HTTPRoute",

@@ -1,7 +1,6 @@
 // `drydock agent`: offers this machine's Docker Engine to a page served by another machine.
 
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { openAgentServer } from '../bridge/docker/agent/agent.ts';
 import { defaultAgentPort } from '../bridge/docker/agent/agents.ts';
 import { openDockerLog } from '../bridge/docker/docker-log.ts';
@@ -12,27 +11,18 @@ import { DockerClient } from '../cri/docker/client/client.ts';
 import { planOf } from '../cri/docker/host/plan.ts';
 import { describeHostAccess } from '../cri/docker/settings.ts';
 import { ScaledClock } from '../env/scaled-clock.ts';
-import { hostAccessFlags, readDockerHostFlags } from './docker-flags.ts';
-import { dockerSockets, listenError, parsePort } from './flags.ts';
+import type { Call } from './commands.ts';
+import { readDockerHostFlags } from './docker-flags.ts';
+import { dockerSockets, listenError, optional, portFlag } from './flags.ts';
 
 /** Serves the engine of this machine until the process is ended. */
-export async function runAgent(args: string[]): Promise<void> {
-  const { values } = parseArgs({
-    args,
-    options: {
-      docker: { type: 'string', default: 'unix:///var/run/docker.sock' },
-      host: { type: 'string', default: '0.0.0.0' },
-      port: { type: 'string', default: String(defaultAgentPort) },
-      'docker-log': { type: 'string', default: join(stateDirectory(), 'docker.log') },
-      ...hostAccessFlags,
-      'dry-run': { type: 'boolean', default: false },
-    },
-  });
-  const { host, 'docker-log': file } = values;
-  const port = parsePort(values.port);
-  const [socketPath = '', ...more] = dockerSockets([values.docker]);
+export async function runAgent({ flags }: Call): Promise<void> {
+  const host = flags.string('host');
+  const port = flags.changed('port') ? portFlag(flags) : defaultAgentPort;
+  const file = optional(flags, 'docker-log') ?? join(stateDirectory(), 'docker.log');
+  const [socketPath = '', ...more] = dockerSockets([flags.string('docker')]);
   if (more.length > 0) throw new Error('an agent serves one engine: pass a single address to --docker');
-  if (values['dry-run']) {
+  if (flags.bool('dry-run')) {
     console.log((await dryRun(socketPath)).join('\n'));
     return;
   }
@@ -40,7 +30,7 @@ export async function runAgent(args: string[]): Promise<void> {
   const clock = new ScaledClock();
   const log = openDockerLog(file, clock);
   const keysFile = join(stateDirectory(), 'agent.json');
-  const settings = readDockerHostFlags(values, 'agent');
+  const settings = readDockerHostFlags(flags, 'agent');
   const options = { socketPath, settings, host, port, keysFile, log, clock, print: console.log };
   const agent = await openAgentServer(options).catch((error) => {
     throw listenError(error, host, port);

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import type { Flags } from '../command/flags.ts';
 import { messageOf } from '../lib/errors.ts';
 import { builtSite } from './built-site.ts';
 import type { Job, Nodes } from './check/job.ts';
@@ -12,47 +12,41 @@ import { checkFiles } from './check/static-checks.ts';
 import { readTarget, type Target } from './check/target.ts';
 import { findTells } from './check/tells.ts';
 import { runInThread } from './check/thread.ts';
+import type { Call } from './commands.ts';
 import { courseCharts } from './course/charts.ts';
 import { readImageSources } from './course/images/sources.ts';
 import { courseSite } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
-import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
+import { oneOf, wholeNumber } from './flags.ts';
+import { readOutboundFlags } from './outbound-flags.ts';
 
 const maxTimeoutSeconds = 86_400;
 
-function readFlags(args: string[]) {
-  const { values, positionals } = parseArgs({
-    args,
-    allowPositionals: true,
-    options: {
-      nodes: { type: 'string', default: 'auto' },
-      timeout: { type: 'string', default: '600' },
-      static: { type: 'boolean', default: false },
-      strict: { type: 'boolean', default: false },
-      ...outboundFlags,
-    },
-  });
-  const [directory] = positionals;
-  if (!directory || positionals.length > 1)
-    throw new Error('expected one folder: a course, a lesson or an exam task. See drydock check --help');
-  if (!['auto', 'hollow', 'linux'].includes(values.nodes))
-    throw new Error(`--nodes must be auto, hollow or linux, not ${JSON.stringify(values.nodes)}`);
-  const timeout = Number(values.timeout);
-  if (!/^[1-9]\d*$/.test(values.timeout) || timeout > maxTimeoutSeconds)
-    throw new Error(`--timeout must be a whole number from 1 to 86400, not ${JSON.stringify(values.timeout)}`);
-  return { ...values, directory, timeout, outside: readOutboundFlags(values) };
+function readOptions(flags: Flags) {
+  return {
+    nodes: oneOf(flags, 'nodes', ['auto', 'hollow', 'linux']),
+    timeout: wholeNumber(flags, 'timeout', 1, maxTimeoutSeconds),
+    offline: flags.bool('offline'),
+    outside: readOutboundFlags(flags),
+  };
 }
 
-type Flags = ReturnType<typeof readFlags>;
+type Options = ReturnType<typeof readOptions>;
 
-async function runFolders(target: Target, charts: SiteFiles, flags: Flags, report: Report, entry: URL): Promise<void> {
+async function runFolders(
+  target: Target,
+  charts: SiteFiles,
+  options: Options,
+  report: Report,
+  entry: URL,
+): Promise<void> {
   const { site, source, folders } = target;
   let building: Promise<SiteFiles | undefined> | undefined;
   const buildSite = async () => {
     if (!source) return charts;
     const warn = (warning: string) => report.warn(warning);
-    const options = { ...flags, site, print: (line: string) => report.print(line) };
-    building ??= courseSite(source, options, warn).catch((error) => {
+    const siteOptions = { ...options, site, print: (line: string) => report.print(line) };
+    building ??= courseSite(source, siteOptions, warn).catch((error) => {
       report.error(messageOf(error));
       report.verdict('build', 'failed', 'the course cannot be exported');
       return undefined;
@@ -60,7 +54,7 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
     return building;
   };
   // An image that no lesson uses must also build.
-  if (target.isWholeCourse && flags.nodes !== 'hollow') await buildSite();
+  if (target.isWholeCourse && options.nodes !== 'hollow') await buildSite();
   if (target.isWholeCourse && source?.objects.length) {
     const { checkObjects } = await import('./check/course-objects.ts');
     // Every lesson would repeat the failure.
@@ -82,16 +76,18 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
         course: source?.course,
         objects: source?.objects ?? [],
         starterFiles: Object.fromEntries(source?.starterFiles ?? []),
-        stopsIfLinuxNeeded: flags.nodes === 'auto',
+        stopsIfLinuxNeeded: options.nodes === 'auto',
       };
-      return runInThread(entry, job, flags.timeout, ({ file, line }) => report.progress(`${join(name, file)}:${line}`));
+      return runInThread(entry, job, options.timeout, ({ file, line }) =>
+        report.progress(`${join(name, file)}:${line}`),
+      );
     };
     // Why it needs Linux nodes, as the rest of a sentence after "because".
-    let linuxNeed = flags.nodes === 'linux' ? 'of --nodes=linux' : linuxNeedOfFiles(own);
-    if (!linuxNeed || flags.nodes === 'hollow') {
+    let linuxNeed = options.nodes === 'linux' ? 'of --nodes=linux' : linuxNeedOfFiles(own);
+    if (!linuxNeed || options.nodes === 'hollow') {
       const result = await run('hollow', charts);
       linuxNeed ??= result.linuxNeed;
-      if (!linuxNeed || flags.nodes === 'hollow') {
+      if (!linuxNeed || options.nodes === 'hollow') {
         report.result(name, own, 'hollow', { ...result, linuxNeed });
         continue;
       }
@@ -107,9 +103,9 @@ async function runFolders(target: Target, charts: SiteFiles, flags: Flags, repor
   }
 }
 
-export async function checkCourse(args: string[], workerEntry: URL): Promise<void> {
-  const flags = readFlags(args);
-  const target = readTarget(flags.directory, builtSite());
+export async function checkCourse({ flags, args, entry }: Call): Promise<void> {
+  const options = readOptions(flags);
+  const target = readTarget(args[0]!, builtSite());
   const { site, source, problems } = target;
   await checkFiles(target);
   const packaging = source && courseCharts(source, source.course.charts);
@@ -117,15 +113,15 @@ export async function checkCourse(args: string[], workerEntry: URL): Promise<voi
     problems.errors.push(messageOf(error));
     return undefined;
   });
-  const report = new Report(flags.strict);
+  const report = new Report(flags.bool('strict'));
   const print = (line: string) => report.print(line);
   if (source) await readImageSources({ ...source.course, site, folder: source.folder, problems, print });
   for (const message of problems.errors) report.error(message);
   for (const warning of problems.warnings) report.warn(warning);
   for (const message of findTells(target)) report.advise(message);
 
-  if (flags.static) report.print('Only the files were checked.');
+  if (flags.bool('static')) report.print('Only the files were checked.');
   else if (problems.errors.length > 0) report.print('Nothing was run: fix the errors first.');
-  else await runFolders(target, charts ?? new Map(), flags, report, workerEntry);
+  else await runFolders(target, charts ?? new Map(), options, report, entry);
   process.exitCode = report.finish();
 }

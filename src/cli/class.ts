@@ -12,6 +12,7 @@ import { openSite } from '../bridge/site/site.ts';
 import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite } from './built-site.ts';
+import type { Call } from './commands.ts';
 import { listenError } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
 import { courseOverlay, readPageFlags, showPage } from './page.ts';
@@ -27,20 +28,18 @@ async function erase(state: string): Promise<void> {
   console.log(`Erased all names and progress in ${boards}. The links still work; --new replaces them.`);
 }
 
-export async function serveClass(args: string[]): Promise<void> {
+export async function serveClass({ flags }: Call): Promise<void> {
   const state = stateDirectory();
-  if (args.includes('--erase')) {
-    if (args.length > 1) throw new Error('drydock class --erase takes no other flags');
+  if (flags.bool('erase')) {
+    if (flags.given.length > 1) throw new Error('drydock class --erase takes no other flags');
     return erase(state);
   }
-  const flags = readPageFlags(['--host=0.0.0.0', ...args.filter((arg) => arg !== '--new')]);
-  if (flags.kubeconfig !== undefined) throw new Error('drydock class does not support --kubeconfig');
-  if (flags.docker) throw new Error('drydock class does not support --docker');
-  const { host, port, directory = builtSite(), outside } = flags;
-  const overlay = await courseOverlay(directory, flags);
+  const page = readPageFlags(flags);
+  const { host, port, directory = builtSite(), outside } = page;
+  const overlay = await courseOverlay(directory, page);
   const clock = new ScaledClock();
   const certificate = isLoopback(host) ? undefined : await pageCertificate(host, wallNow());
-  const stored = openClass(state, { isNew: args.includes('--new'), warn: (text) => console.warn(`Warning: ${text}`) });
+  const stored = openClass(state, { isNew: flags.bool('new'), warn: (text) => console.warn(`Warning: ${text}`) });
   // The lock only blocks --erase: a second server may share the directory.
   await lockDirectory(boardsDirectory(state)).catch(() => {});
   const link = `#class=${stored.code}`;
@@ -74,5 +73,5 @@ The server listens at ${host}, port ${site.port}: ${reachability}. Ctrl-C stops 
 `);
   const warning = recordAddresses('class', urls);
   if (warning) console.log(warning);
-  if (flags.open) await showPage(board);
+  if (page.open) await showPage(board);
 }

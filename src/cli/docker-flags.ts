@@ -3,57 +3,34 @@
 import { join } from 'node:path';
 import { commandLine } from '../bridge/up/command-line.ts';
 import { maxDockerNodes } from '../cluster/config/docker-cluster.ts';
+import type { Flags } from '../command/flags.ts';
 import type { BundledImages, DockerSettings } from '../cri/docker/settings.ts';
+import { maxPort } from '../lib/integer-limits.ts';
+import { wholeNumber } from './flags.ts';
 
-export const hostAccessFlags = { 'allow-host-access': { type: 'boolean', default: false } } as const;
-
-/** For a cluster of nodes on one engine. */
-export const dockerClusterFlags = {
-  ...hostAccessFlags,
-  nodes: { type: 'string' },
-  publish: { type: 'string', multiple: true, default: [] as string[] },
-} as const;
-
-interface HostAccessValues {
-  'allow-host-access': boolean;
-}
-
-interface DockerClusterValues extends HostAccessValues {
-  nodes?: string | undefined;
-  publish: string[];
-}
-
-const maxPort = 65535;
-
-const readHostAccess = (values: HostAccessValues, subcommand: string): DockerSettings => ({
-  hostAccess: values['allow-host-access'] ? 'allowed' : 'denied',
+const readHostAccess = (flags: Flags, subcommand: string): DockerSettings => ({
+  hostAccess: flags.bool('allow-host-access') ? 'allowed' : 'denied',
   command: commandLine(subcommand),
 });
 
 /** The settings of an engine that is a single node. The caller adds `bundledImages`. */
-export const readDockerHostFlags = (values: HostAccessValues, subcommand: string): DockerSettings => ({
-  ...readHostAccess(values, subcommand),
+export const readDockerHostFlags = (flags: Flags, subcommand: string): DockerSettings => ({
+  ...readHostAccess(flags, subcommand),
   nodeIsHost: true,
 });
 
 /** Throws if a value is invalid. The caller adds `bundledImages`. */
 export function readDockerClusterFlags(
-  values: DockerClusterValues,
+  flags: Flags,
   subcommand: string,
 ): {
   nodes: number | undefined;
   settings: DockerSettings;
 } {
   return {
-    nodes: values.nodes === undefined ? undefined : parseNodes(values.nodes),
-    settings: { ...readHostAccess(values, subcommand), publish: parsePublish(values.publish) },
+    nodes: flags.changed('nodes') ? wholeNumber(flags, 'nodes', 1, maxDockerNodes) : undefined,
+    settings: { ...readHostAccess(flags, subcommand), publish: parsePublish(flags.list('publish')) },
   };
-}
-
-function parseNodes(text: string): number {
-  const nodes = Number(text);
-  if (/^\d+$/.test(text) && nodes >= 1 && nodes <= maxDockerNodes) return nodes;
-  throw new Error(`--nodes must be a whole number from 1 to ${maxDockerNodes}, not ${JSON.stringify(text)}`);
 }
 
 const portMapping = /^(?<local>\d+):(?<cluster>\d+)$/;

@@ -15,14 +15,15 @@ import { DockerClient } from '../cri/docker/client/client.ts';
 import { realClock } from '../env/scaled-clock.ts';
 import { attempt, messageOf } from '../lib/errors.ts';
 import { pluralize } from '../lib/pluralize.ts';
+import type { Call } from './commands.ts';
 import { downDataDir } from './serve-down.ts';
 import { readDownFlags } from './up-flags.ts';
 
 const pollMs = 100;
 const stopTimeoutMs = 30_000;
 
-export async function down(args: string[]): Promise<void> {
-  const { volumes, socketPath, dataDir } = readDownFlags(args);
+export async function down({ flags }: Call): Promise<void> {
+  const { volumes, socketPath, dataDir } = readDownFlags(flags);
   if (dataDir !== undefined) return downDataDir(dataDir, volumes, socketPath);
   const files = new UpFiles();
   const lock = await stopUp(files);

@@ -14,9 +14,9 @@ import { ScaledClock } from '../env/scaled-clock.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { type RunningEtcdMember, startEtcdMember } from '../etcd/index.ts';
 import { checkEmpty, restoreBackup } from '../etcd/server/backup.ts';
+import type { Call } from './commands.ts';
 import { fileError, takeDataDir } from './etcd-data-dir.ts';
-import { readFlags, StartError, UsageError } from './etcd-flags.ts';
-import { etcdHelp } from './help.ts';
+import { type EtcdFlags, readFlags, StartError } from './etcd-flags.ts';
 
 export interface HeadlessEtcd {
   members: RunningEtcdMember[];
@@ -149,8 +149,7 @@ async function handleRequest(
   outgoing.end();
 }
 
-async function main(args: string[]): Promise<void> {
-  const { members, clientPort, dataDir, restore, recover } = readFlags(args);
+async function main({ members, clientPort, dataDir, restore, recover }: EtcdFlags): Promise<void> {
   const backup =
     restore === undefined
       ? undefined
@@ -171,10 +170,9 @@ async function main(args: string[]): Promise<void> {
 }
 
 /** Runs until a signal arrives. If etcd cannot start, prints the reason and exits. */
-export async function runEtcd(args: string[]): Promise<void> {
-  await main(args).catch((error: unknown) => {
+export async function runEtcd({ flags }: Call): Promise<void> {
+  await main(readFlags(flags)).catch((error: unknown) => {
     console.error(error instanceof StartError ? `etcd: ${error.message}` : error);
-    if (error instanceof UsageError) console.error(etcdHelp);
-    process.exit(error instanceof UsageError ? 2 : 1);
+    process.exit(1);
   });
 }

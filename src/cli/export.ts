@@ -2,21 +2,21 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { realNow } from '../env/scaled-clock.ts';
 import { lessonsOf } from '../lessons/courses/format.ts';
 import { attempt } from '../lib/errors.ts';
 import { pluralize } from '../lib/pluralize.ts';
 import { parseReportUrl, reportUrlProblem } from '../lib/report-url.ts';
 import { builtSite, warnIfNoNodeImage } from './built-site.ts';
+import type { Call } from './commands.ts';
 import { isInside, listFiles, resolveInside } from './course/folder.ts';
 import { courseOfPage, plainPageFiles, reportUrlOfPage } from './course/page-files.ts';
 import { type CourseSiteOptions, courseSite, readValidCourse, type ValidCourse } from './course/site.ts';
 import type { SiteFiles } from './course/site-files.ts';
 import { updateWarnings } from './course/update-warnings.ts';
 import { checkTarget, realPathOf, retentionDays, writeSite } from './course/write-site.ts';
-import { expandHome } from './flags.ts';
-import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
+import { expandHome, optional } from './flags.ts';
+import { readOutboundFlags } from './outbound-flags.ts';
 
 function checkOverlap(target: string, site: string, read: ValidCourse | undefined): void {
   const refuse = (problem: string) => new Error(`${target} ${problem}: choose another directory for the site`);
@@ -112,22 +112,16 @@ export async function exportTo(directory: string, options: ExportOptions): Promi
   for (const warning of warnings) print(`Warning: ${warning}`);
 }
 
-export async function exportSite(args: string[]): Promise<void> {
-  const { values, positionals } = parseArgs({
-    args,
-    allowPositionals: true,
-    options: {
-      course: { type: 'string' },
-      'report-url': { type: 'string' },
-      ...outboundFlags,
-      prune: { type: 'boolean', default: false },
-    },
-  });
-  const [directory, ...more] = positionals;
-  if (!directory || more.length > 0) throw new Error('expected one directory: drydock export SITE [--course=DIR]');
+export async function exportSite({ flags, args }: Call): Promise<void> {
   const site = builtSite();
-  const outside = readOutboundFlags(values);
-  const course = expandHome(values.course);
-  await exportTo(directory, { ...values, outside, course, reportUrl: values['report-url'], site, print: console.log });
+  await exportTo(args[0]!, {
+    site,
+    course: expandHome(optional(flags, 'course')),
+    reportUrl: optional(flags, 'report-url'),
+    prune: flags.bool('prune'),
+    offline: flags.bool('offline'),
+    outside: readOutboundFlags(flags),
+    print: console.log,
+  });
   warnIfNoNodeImage(site);
 }

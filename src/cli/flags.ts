@@ -1,11 +1,32 @@
-// Flags that several subcommands share: --port, --host and --docker.
+// Validates the values of flags that several subcommands share.
 
 import { homedir } from 'node:os';
 import { agentAddress, isAgent } from '../bridge/docker/agent/agents.ts';
+import { CliError } from '../command/errors.ts';
+import type { Flags } from '../command/flags.ts';
+import { maxPort } from '../lib/integer-limits.ts';
 
-export function parsePort(text: string): number {
-  if (/^\d{1,5}$/.test(text) && Number(text) <= 65535) return Number(text);
-  throw new Error(`--port must be a whole number from 0 to 65535, not "${text}"`);
+/** Undefined unless the flag is on the command line. */
+export const optional = (flags: Flags, name: string) => (flags.changed(name) ? flags.string(name) : undefined);
+
+export function wholeNumber(flags: Flags, name: string, min: number, max: number): number {
+  const value = Number(flags.string(name));
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new CliError(`--${name} must be a whole number from ${min} to ${max}, not "${flags.string(name)}"`);
+}
+
+export const portFlag = (flags: Flags, name = 'port') => wholeNumber(flags, name, 0, maxPort);
+
+/** `value` is for a flag that is repeatable. */
+export function oneOf<T extends string>(
+  flags: Flags,
+  name: string,
+  choices: readonly T[],
+  value = flags.string(name),
+): T {
+  const choice = choices.find((each) => each === value);
+  if (choice !== undefined) return choice;
+  throw new CliError(`--${name} must be one of ${[...new Set(choices)].join(', ')}, not ${JSON.stringify(value)}`);
 }
 
 const reasons: Record<string, string> = {

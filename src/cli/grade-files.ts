@@ -34,7 +34,6 @@ function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFi
 
 /** Throws if a path does not exist. */
 export function findFiles(paths: readonly string[]): FoundFile[] {
-  if (paths.includes('')) throw new Error('a path is empty: expected a file or folder');
   const found = paths.flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) throw new Error(`${printable(path)}: no such file or directory`);

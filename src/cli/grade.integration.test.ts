@@ -110,9 +110,9 @@ test.each([
   ['grade -o gradescope --assignment=operator missing', 'missing: no such file'],
   ['grade --points=2 .', '--points needs --output=gradescope'],
   ['grade .', 'found no .ts files'],
-  ['grade ', 'a path is empty'],
+  ['grade ', 'an argument is empty'],
   ['grade missing.ts', 'missing.ts: no such file'],
-  ['grade --first-seed=1.5 .', '--first-seed must be a whole number'],
+  ['grade --first-seed=-1 .', '--first-seed must be a whole number'],
   ['grade --assignment=operator --stage=elect .', '--stage must be one of'],
   ['starter constructor', 'there is no assignment'],
 ])('%s cannot run', (args, message) => {

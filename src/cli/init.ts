@@ -2,7 +2,6 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { withErrorContext } from '../lib/errors.ts';
 import { exampleCourse } from './course/example.ts';
 import { quotePath } from './quote.ts';
@@ -17,9 +16,7 @@ function idFor(directory: string): string {
   return courseId.exec(slug)?.[0] ?? 'course';
 }
 
-export function initCourse(args: string[]): void {
-  const [directory, ...more] = parseArgs({ args, allowPositionals: true }).positionals;
-  if (!directory || more.length > 0) throw new Error('expected one directory: drydock init DIR');
+export function initCourse(directory: string): void {
   const files = Object.entries(exampleCourse(idFor(directory)));
   withErrorContext(`cannot create the directory ${directory}`, () => mkdirSync(directory, { recursive: true }));
   const taken = readdirSync(directory).find((name) =>

@@ -1,18 +1,13 @@
 // The flags that control downloads from registries.
 
 import { readMirror } from '../bridge/outbound/mirrors.ts';
+import type { Flags } from '../command/flags.ts';
 
-export const outboundFlags = {
-  allow: { type: 'string', multiple: true, default: [] as string[] },
-  'registry-mirror': { type: 'string', multiple: true, default: [] as string[] },
-  offline: { type: 'boolean', default: false },
-} as const;
-
-export function readOutboundFlags(values: { allow: string[]; 'registry-mirror': string[]; offline: boolean }) {
-  const mirrors = values['registry-mirror'].map((text) => {
+export function readOutboundFlags(flags: Flags) {
+  const mirrors = flags.list('registry-mirror').map((text) => {
     const mirror = readMirror(text);
     if (mirror) return mirror;
     throw new Error(`--registry-mirror must be https://HOST or REGISTRY=https://HOST, not "${text}"`);
   });
-  return { allow: values.allow, offline: values.offline, mirrors, env: process.env };
+  return { allow: flags.list('allow'), offline: flags.bool('offline'), mirrors, env: process.env };
 }

@@ -1,6 +1,5 @@
 // `drydock`: serves the built page.
 
-import { parseArgs } from 'node:util';
 import open from 'open';
 import { isAgent } from '../bridge/docker/agent/agents.ts';
 import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
@@ -10,57 +9,54 @@ import { accessCodeOf, pageCertificate } from '../bridge/site/certificate.ts';
 import { etcdServers } from '../bridge/site/etcd-servers.ts';
 import { isLoopback } from '../bridge/site/hosts.ts';
 import type { SiteOptions } from '../bridge/site/site.ts';
+import type { Flags } from '../command/flags.ts';
 import { timeoutSignal } from '../env/clock.ts';
 import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './built-site.ts';
-import { bundledImagesOf, hostAccessFlags, readDockerHostFlags } from './docker-flags.ts';
-import { dockerSockets, expandHome, listenError, parsePort } from './flags.ts';
+import type { Call } from './commands.ts';
+import { bundledImagesOf, readDockerHostFlags } from './docker-flags.ts';
+import { dockerSockets, expandHome, listenError, optional, portFlag } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
-import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
+import { readOutboundFlags } from './outbound-flags.ts';
 
-/** Parses the flags of `drydock`. Throws if they are invalid. */
-export function readPageFlags(args: string[]) {
-  const { values } = parseArgs({
-    args,
-    options: {
-      port: { type: 'string', default: process.env['PORT'] ?? '4173' },
-      host: { type: 'string', default: '127.0.0.1' },
-      open: { type: 'boolean', default: false },
-      directory: { type: 'string' },
-      course: { type: 'string' },
-      ...outboundFlags,
-      kubeconfig: { type: 'string' },
-      context: { type: 'string' },
-      write: { type: 'boolean', default: false },
-      docker: { type: 'string', multiple: true },
-      ...hostAccessFlags,
-      'etcd-servers': { type: 'string' },
-      'etcd-cafile': { type: 'string' },
-      'etcd-certfile': { type: 'string' },
-      'etcd-keyfile': { type: 'string' },
-    },
-  });
-  const port = parsePort(values.port);
-  checkDirectoryFlag(values.directory);
-  if (values.host === '') throw new Error('--host needs an address or a name of this machine');
-  if (values.kubeconfig === undefined && (values.context !== undefined || values.write))
-    throw new Error(`--${values.write ? 'write' : 'context'} requires --kubeconfig=FILE`);
-  if (values.kubeconfig !== undefined && !isLoopback(values.host))
-    throw new Error('--kubeconfig requires a loopback --host');
-  if (values.course !== undefined && values.kubeconfig !== undefined)
-    throw new Error('--course cannot be used with --kubeconfig');
-  if (values.docker && values.kubeconfig !== undefined) throw new Error('--docker cannot be used with --kubeconfig');
-  if (values['etcd-servers'] !== undefined && values.kubeconfig !== undefined)
-    throw new Error('--etcd-servers cannot be used with --kubeconfig');
+/** Throws if the flags are invalid. */
+export function readPageFlags(flags: Flags) {
+  const port = portFlag(flags);
+  const host = flags.string('host');
+  const directory = optional(flags, 'directory');
+  const kubeconfig = optional(flags, 'kubeconfig');
+  checkDirectoryFlag(directory);
+  if (host === '') throw new Error('--host needs an address or a name of this machine');
+  if (kubeconfig === undefined) {
+    const dependent = ['write', 'context'].find((name) => flags.changed(name));
+    if (dependent) throw new Error(`--${dependent} requires --kubeconfig=FILE`);
+  } else {
+    if (!isLoopback(host)) throw new Error('--kubeconfig requires a loopback --host');
+    const excluded = ['course', 'docker', 'etcd-servers'].find((name) => flags.changed(name));
+    if (excluded) throw new Error(`--${excluded} cannot be used with --kubeconfig`);
+  }
   const allowsAgents = true;
-  const docker = values.docker && dockerSockets(values.docker, allowsAgents);
-  if (values['allow-host-access'] && !docker?.some((engine) => !isAgent(engine)))
+  const docker = flags.changed('docker') ? dockerSockets(flags.list('docker'), allowsAgents) : undefined;
+  if (flags.bool('allow-host-access') && !docker?.some((engine) => !isAgent(engine)))
     throw new Error(
       '--allow-host-access requires --docker=SOCKET. For a paired machine, pass it to drydock agent there',
     );
-  const outside = readOutboundFlags(values);
-  return { ...values, course: expandHome(values.course), port, outside, docker, etcd: etcdServers(values) };
+  return {
+    port,
+    host,
+    directory,
+    kubeconfig,
+    context: optional(flags, 'context'),
+    write: flags.bool('write'),
+    open: flags.bool('open'),
+    course: expandHome(optional(flags, 'course')),
+    offline: flags.bool('offline'),
+    outside: readOutboundFlags(flags),
+    docker,
+    dockerSettings: readDockerHostFlags(flags, '--docker'),
+    etcd: etcdServers(Object.fromEntries(flags.given)),
+  };
 }
 
 type PageFlags = ReturnType<typeof readPageFlags>;
@@ -123,8 +119,9 @@ async function describeRemote({ access, write }: NonNullable<PageOptions['remote
 }
 
 /** Serves the page until the process is ended. */
-export async function servePage(args: string[]): Promise<void> {
-  const { directory = builtSite(), ...flags } = readPageFlags(args);
+export async function servePage(call: Call): Promise<void> {
+  const flags = readPageFlags(call.flags);
+  const { directory = builtSite() } = flags;
   await servePageFrom(directory, flags);
   if (flags.kubeconfig === undefined) warnIfNoNodeImage(directory);
 }
@@ -140,7 +137,7 @@ export async function servePageFrom(directory: string, flags: PageFlags, others 
   await remote?.access.plugin?.credentials();
   const overlay = await courseOverlay(directory, flags);
   const bundledImages = { ...bundledImagesOf(directory, flags.offline), overlay };
-  const dockerSettings = { ...readDockerHostFlags(flags, '--docker'), bundledImages };
+  const dockerSettings = { ...flags.dockerSettings, bundledImages };
   const site = { directory, overlay, host, port, others, outside };
   const { link } = await openPage({ ...site, remote, docker, dockerSettings, etcd });
   if (show) await showPage(link);

@@ -2,14 +2,10 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
-import { parseArgs } from 'node:util';
 import { agentAddress, agentsFile, pairWithAgent } from '../bridge/docker/agent/agents.ts';
 import { ScaledClock } from '../env/scaled-clock.ts';
 
-export async function pair(args: string[]): Promise<void> {
-  const { positionals } = parseArgs({ args, allowPositionals: true });
-  const [text, ...more] = positionals;
-  if (!text || more.length > 0) throw new Error('expected the address of the agent: drydock pair 192.168.1.7');
+export async function pair(text: string): Promise<void> {
   const address = agentAddress(text);
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   const code = await Promise.race([

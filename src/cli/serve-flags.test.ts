@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseTokenFile, readSchedulerFile } from '../bridge/headless/options.ts';
-import { parseServeOptions } from './serve-flags.ts';
+import { parseFlags } from './dispatch.ts';
+import { readServeOptions } from './serve-flags.ts';
+
+const read = (args: string[]) => readServeOptions(parseFlags(['serve', ...args]));
 
 test('a token file is CSV with three columns or four', () => {
   const text = '# tokens\n\ntok1,alice,1,"g1, g2"\r\ntok2,bob,2\n,nobody,3\ntok3,"o""neil",,\n';
@@ -18,18 +21,18 @@ test('a token file is CSV with three columns or four', () => {
 });
 
 test.each([
-  [['--nope'], "Unknown option '--nope'"],
+  [['--nope'], 'unknown flag: --nope'],
   [['--secure-port=70000'], '--secure-port must be a whole number from 0 to 65535, not "70000"'],
   [['--hollow-nodes=-1'], '--hollow-nodes must be a whole number from 0 to 32767, not "-1"'],
-  [['--hollow-unknown-programs=x'], '--hollow-unknown-programs must be wait or complete, not "x"'],
+  [['--hollow-unknown-programs=x'], '--hollow-unknown-programs must be one of wait, complete, not "x"'],
   [['--recover'], '--recover requires --data-dir'],
-  [['--etcd-members=2'], '--etcd-members must be 1, 3 or 5, not "2"'],
+  [['--etcd-members=2'], '--etcd-members must be one of 1, 3, 5, not "2"'],
   [
     ['--etcd-servers=http://a:2379,localhost:2379'],
     '--etcd-servers must be URLs like http://127.0.0.1:2379, not "localhost:2379"',
   ],
-  [['--authorization-mode=ABAC'], '--authorization-mode must be RBAC or AlwaysAllow'],
-  [['--etcd-compaction-interval=soon'], '--etcd-compaction-interval must be a duration, not "soon"'],
+  [['--authorization-mode=ABAC'], '--authorization-mode must be one of RBAC, AlwaysAllow'],
+  [['--etcd-compaction-interval=soon'], 'time: invalid duration "soon"'],
   [
     ['--docker=tcp://127.0.0.1:2375'],
     '--docker must be a unix socket like unix:///var/run/docker.sock, not "tcp://127.0.0.1:2375"',
@@ -43,13 +46,13 @@ test.each([
   [['--docker=/a.sock', '--publish=8080:80'], '--publish requires --nodes'],
   [['--allow-host-access'], '--allow-host-access requires --docker or --nodes'],
   [['--dry-run'], '--dry-run requires --docker or --nodes'],
-  [['extra'], "Unexpected argument 'extra'. This command does not take positional arguments"],
+  [['extra'], 'unexpected argument "extra"'],
 ])('%j is refused', (args, message) => {
-  expect(() => parseServeOptions(args)).toThrow(message);
+  expect(() => read(args)).toThrow(message);
 });
 
 test('etcd URLs may have a trailing slash', () => {
-  const { etcdServers } = parseServeOptions(['--etcd-servers=http://a:2379/,https://b']);
+  const { etcdServers } = read(['--etcd-servers=http://a:2379/,https://b']);
   expect(etcdServers).toEqual(['http://a:2379', 'https://b']);
 });
 
@@ -73,24 +76,21 @@ test('scheduler configuration errors name the file and field', () => {
 });
 
 test('--addons takes names and aliases, and needs a node for their pods', () => {
-  expect(parseServeOptions(['--addons=coredns,ingress', '--hollow-nodes=1']).addons).toEqual([
-    'coredns',
-    'ingress-nginx',
-  ]);
-  expect(() => parseServeOptions(['--addons=linkerd'])).toThrow('unknown add-on "linkerd"');
-  expect(parseServeOptions(['--addons=coredns']).hollowNodes).toBe(1);
+  expect(read(['--addons=coredns,ingress', '--hollow-nodes=1']).addons).toEqual(['coredns', 'ingress-nginx']);
+  expect(() => read(['--addons=linkerd'])).toThrow('unknown add-on "linkerd"');
+  expect(read(['--addons=coredns']).hollowNodes).toBe(1);
   const withDocker = ['--addons=coredns', '--docker=unix:///run/docker.sock'];
-  expect(parseServeOptions(withDocker).hollowNodes).toBe(1);
-  expect(parseServeOptions([...withDocker, '--hollow-nodes=0']).hollowNodes).toBe(0);
-  expect(() => parseServeOptions(['--addons=coredns', '--hollow-nodes=0'])).toThrow('requires --hollow-nodes');
-  expect(() => parseServeOptions(['--addons=coredns', '--no-controllers'])).toThrow('--no-controllers');
+  expect(read(withDocker).hollowNodes).toBe(1);
+  expect(read([...withDocker, '--hollow-nodes=0']).hollowNodes).toBe(0);
+  expect(() => read(['--addons=coredns', '--hollow-nodes=0'])).toThrow('requires --hollow-nodes');
+  expect(() => read(['--addons=coredns', '--no-controllers'])).toThrow('--no-controllers');
 });
 
 test('only --nodes publishes ports, and its add-ons need no hollow node', () => {
-  expect(parseServeOptions(['--nodes=3', '--publish=8080:80', '--addons=ingress'])).toMatchObject({
+  expect(read(['--nodes=3', '--publish=8080:80', '--addons=ingress'])).toMatchObject({
     hollowNodes: 0,
     docker: { nodes: 3, sockets: [], settings: { hostAccess: 'denied', publish: { 80: 8080 } } },
   });
-  const { nodes, settings } = parseServeOptions(['--docker=/a.sock']).docker ?? {};
+  const { nodes, settings } = read(['--docker=/a.sock']).docker ?? {};
   expect([nodes, settings?.hostAccess, settings?.publish]).toEqual([undefined, 'denied', undefined]);
 });

@@ -16,15 +16,16 @@ import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
 import { realClock, wallNow } from '../env/scaled-clock.ts';
 import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
+import type { Call } from './commands.ts';
 import { quotePath } from './quote.ts';
-import { parseServeOptions } from './serve-flags.ts';
+import { readServeOptions } from './serve-flags.ts';
 import { waitForNodes } from './serve-nodes.ts';
 
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 
 /** Runs until a signal arrives, and then exits. Rejects if the cluster cannot start or stop. */
-export async function serve(args: string[]): Promise<void> {
-  const options = parseServeOptions(args);
+export async function serve({ flags }: Call): Promise<void> {
+  const options = readServeOptions(flags);
   const { docker } = options;
   if (docker?.sockets.length === 0) docker.sockets.push((await import('../bridge/docker/engine/find.ts')).findEngine());
   if (docker && options.dryRun) {

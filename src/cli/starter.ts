@@ -2,7 +2,6 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import leaderElection from '../../lessons/assignment-leader-election/files/leader-election.ts?raw';
 import operator from '../../lessons/assignment-operator/files/operator.ts?raw';
 import replicaSet from '../../lessons/assignment-replicaset/files/replicaset.ts?raw';
@@ -19,11 +18,10 @@ const starters = new Map([
   ['scheduler', scheduler],
 ]);
 
-export function writeStarter(args: string[]): void {
-  const [assignment = '', folder = assignment, ...more] = parseArgs({ args, allowPositionals: true }).positionals;
+export function writeStarter(assignment = '', folder = assignment): void {
   const starter = starters.get(assignment);
   const choices = [...starters.keys()].join(', ');
-  if (!assignment || more.length > 0) throw new Error(`expected drydock starter ASSIGNMENT [DIR]: choose ${choices}`);
+  if (!assignment) throw new Error(`expected drydock starter ASSIGNMENT [DIR]: choose ${choices}`);
   if (!starter) throw new Error(`there is no assignment "${assignment}": choose ${choices}`);
   withErrorContext(`cannot create the directory ${folder}`, () => mkdirSync(folder, { recursive: true }));
   for (const [name, text] of editorProject(assignment, starter)) {

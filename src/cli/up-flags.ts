@@ -1,60 +1,40 @@
 // The flags of `drydock up` and `drydock down`.
 
-import { parseArgs } from 'node:util';
+import type { Flags } from '../command/flags.ts';
 import { checkDirectoryFlag } from './built-site.ts';
-import { dockerClusterFlags, readDockerClusterFlags } from './docker-flags.ts';
-import { dockerSockets, expandHome, parsePort } from './flags.ts';
-import { outboundFlags, readOutboundFlags } from './outbound-flags.ts';
+import { readDockerClusterFlags } from './docker-flags.ts';
+import { dockerSockets, expandHome, optional, portFlag } from './flags.ts';
+import { readOutboundFlags } from './outbound-flags.ts';
 
 export type UpFlags = ReturnType<typeof readUpFlags>;
 
 /** Throws if the flags are invalid. */
-export function readUpFlags(args: string[]) {
-  const { values } = parseArgs({
-    args,
-    options: {
-      ...dockerClusterFlags,
-      docker: { type: 'string', multiple: true },
-      'update-kubeconfig': { type: 'boolean', default: false },
-      'no-open': { type: 'boolean', default: false },
-      'dry-run': { type: 'boolean', default: false },
-      port: { type: 'string' },
-      directory: { type: 'string' },
-      course: { type: 'string' },
-      ...outboundFlags,
-    },
-  });
-  checkDirectoryFlag(values.directory);
+export function readUpFlags(flags: Flags) {
+  const directory = optional(flags, 'directory');
+  checkDirectoryFlag(directory);
+  const isSwitch = (name: string, value: string) => flags.spec(name)?.bare === value;
   return {
-    args,
-    ...readDockerClusterFlags(values, 'up'),
-    socketPath: oneSocket(values.docker),
-    updateKubeconfig: values['update-kubeconfig'],
-    open: !values['no-open'],
-    dryRun: values['dry-run'],
-    port: values.port === undefined ? undefined : parsePort(values.port),
-    directory: values.directory,
-    course: expandHome(values.course),
-    offline: values.offline,
-    outside: readOutboundFlags(values),
+    args: flags.given.map(([name, value]) => (isSwitch(name, value) ? `--${name}` : `--${name}=${value}`)),
+    ...readDockerClusterFlags(flags, 'up'),
+    socketPath: oneSocket(flags),
+    updateKubeconfig: flags.bool('update-kubeconfig'),
+    open: !flags.bool('no-open'),
+    dryRun: flags.bool('dry-run'),
+    port: flags.changed('port') ? portFlag(flags) : undefined,
+    directory,
+    course: expandHome(optional(flags, 'course')),
+    offline: flags.bool('offline'),
+    outside: readOutboundFlags(flags),
   };
 }
 
 /** Throws if the flags are invalid. */
-export function readDownFlags(args: string[]) {
-  const { values } = parseArgs({
-    args,
-    options: {
-      volumes: { type: 'boolean', default: false },
-      docker: { type: 'string', multiple: true },
-      'data-dir': { type: 'string' },
-    },
-  });
-  return { volumes: values.volumes, socketPath: oneSocket(values.docker), dataDir: values['data-dir'] };
+export function readDownFlags(flags: Flags) {
+  return { volumes: flags.bool('volumes'), socketPath: oneSocket(flags), dataDir: optional(flags, 'data-dir') };
 }
 
-function oneSocket(addresses: string[] = []): string | undefined {
-  const [socket, ...others] = dockerSockets(addresses);
+function oneSocket(flags: Flags): string | undefined {
+  const [socket, ...others] = dockerSockets(flags.list('docker'));
   if (others.length > 0) throw new Error('--docker must name one engine, which runs all nodes');
   return socket;
 }

@@ -4,6 +4,7 @@ import { startMockEngine } from '../bridge/docker/engine/testing/mock-engine.ts'
 import { downSignal } from '../bridge/up/lock.ts';
 import { UpFiles } from '../bridge/up/state.ts';
 import { needsPosix } from '../lib/testing/posix.ts';
+import { parseFlags } from './dispatch.ts';
 
 vi.mock('node:os', async (original) => ({ ...(await original<object>()), networkInterfaces: vi.fn(() => ({})) }));
 
@@ -23,7 +24,7 @@ needsPosix('Unix sockets').describe('an up that is still building its site', () 
       vi.unstubAllEnvs();
       for (const spy of [on, exit, log]) spy.mockRestore();
     });
-    const flags = readUpFlags([`--docker=${socketPath}`]);
+    const flags = readUpFlags(parseFlags(['up', `--docker=${socketPath}`]));
     const buildSite = vi.fn(() => new Promise<string>(() => {}));
     const first = upFrom(flags, buildSite);
     await expect.poll(() => buildSite.mock.calls, { timeout: 10_000 }).toHaveLength(1);

@@ -16,6 +16,7 @@ import { abortable } from '../lib/async/abortable.ts';
 import { messageOf } from '../lib/errors.ts';
 import { pluralize } from '../lib/pluralize.ts';
 import { builtSite } from './built-site.ts';
+import type { Call } from './commands.ts';
 import { bundledImagesOf } from './docker-flags.ts';
 import { listenError } from './flags.ts';
 import { courseOverlay, showPage } from './page.ts';
@@ -42,7 +43,7 @@ const interrupted = 130;
 /** @public Also used by scripts/start.mjs. */
 export { readUpFlags };
 
-export const up = (args: string[]): Promise<void> => upFrom(readUpFlags(args), async () => builtSite());
+export const up = ({ flags }: Call): Promise<void> => upFrom(readUpFlags(flags), async () => builtSite());
 
 /**
  * Runs until a signal arrives, and then exits. `defaultSite` is called once the checks have passed.

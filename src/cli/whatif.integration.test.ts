@@ -7,10 +7,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
-import { whatIfFlags } from '../whatif/flags.ts';
 import { manifestText } from '../whatif/testing/files.ts';
 import { deployment, service, statefulSet } from '../whatif/testing/scenarios.ts';
-import { helpFor } from './help.ts';
 
 const slow = { timeout: 240_000 };
 const cwd = mkdtempSync(join(tmpdir(), 'drydock-whatif-'));
@@ -32,10 +30,6 @@ async function drydock(args: string[], input = '') {
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { stdout, stderr, code };
 }
-
-test('the help lists every flag', () => {
-  expect(whatIfFlags.filter(({ name }) => !helpFor('whatif').includes(`--${name}`))).toEqual([]);
-});
 
 test('exits with 0 for a folder whose application survives', slow, async () => {
   const { stdout, ...rest } = await drydock(['-Rf', 'app', '--seeds=1', '-o', 'json']);

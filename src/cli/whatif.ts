@@ -4,14 +4,15 @@ import { availableParallelism } from 'node:os';
 import { Readable } from 'node:stream';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
-import { Flags } from '../command/flags.ts';
-import { sentence } from '../explain/explanation.ts';
+import { CliError } from '../command/errors.ts';
+import type { Flags } from '../command/flags.ts';
 import { messageOf } from '../lib/errors.ts';
 import { errorText, exitCodeOf, reportJson, runRequest, usageExitCode } from '../whatif/command.ts';
-import { readRequest, type WhatIfRequest, whatIfFlags } from '../whatif/flags.ts';
+import { readRequest, type WhatIfRequest } from '../whatif/flags.ts';
 import { limits } from '../whatif/input/limits.ts';
 import { renderReport } from '../whatif/text/render-report.ts';
 import { openWorkerPool, type StartWorker } from '../whatif/worker-pool.ts';
+import type { Call } from './commands.ts';
 import { localFiles } from './local-files.ts';
 
 const maxThreads = 4;
@@ -20,12 +21,8 @@ const threadCount = () => Math.min(Math.ceil(availableParallelism() / 2), maxThr
 /** The width of the report in a pipe or a CI log. */
 const logColumns = 120;
 
-function parseRequest(args: string[]): WhatIfRequest {
+function parseRequest(flags: Flags): WhatIfRequest {
   try {
-    const flags = new Flags(whatIfFlags);
-    const [operand] = flags.parse(args).args;
-    if (operand !== undefined)
-      throw new Error(`unexpected argument ${JSON.stringify(operand)}; each path needs its -f`);
     if (!flags.changed('filename')) throw new Error('-f is required, with a file, a folder, or - for standard input');
     const request = readRequest(flags);
     if (request.paths.some((path) => /^https?:\/\//.test(path))) {
@@ -33,7 +30,7 @@ function parseRequest(args: string[]): WhatIfRequest {
     }
     return request;
   } catch (error) {
-    throw new Error(`${sentence(messageOf(error))} See drydock whatif --help.`);
+    throw new CliError(messageOf(error));
   }
 }
 
@@ -51,8 +48,7 @@ const threadStarter =
     return { endpoint: port1 as unknown as Endpoint, terminate: () => void worker.terminate() };
   };
 
-async function simulate(args: string[], entry: URL): Promise<number> {
-  const request = parseRequest(args);
+async function simulate(request: WhatIfRequest, entry: URL): Promise<number> {
   const { stdout, stderr } = process;
   const stdin = request.paths.includes('-') ? (Readable.toWeb(process.stdin) as ReadableStream<Uint8Array>) : undefined;
   const { report } = await runRequest(request, {
@@ -66,7 +62,8 @@ async function simulate(args: string[], entry: URL): Promise<number> {
 }
 
 /** Nothing needs cleaning up, so Ctrl-C keeps its default effect, which also ends the threads. */
-export async function whatIf(args: string[], entry: URL): Promise<void> {
+export async function whatIf({ flags, entry }: Call): Promise<void> {
+  const request = parseRequest(flags);
   // A reader that has left, such as `head`, does not change the exit code.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
@@ -74,7 +71,7 @@ export async function whatIf(args: string[], entry: URL): Promise<void> {
     process.exit(usageExitCode);
   });
   process.stderr.on('error', () => {});
-  process.exitCode = await simulate(args, entry).catch((error: unknown) => {
+  process.exitCode = await simulate(request, entry).catch((error: unknown) => {
     process.stderr.write(errorText('drydock whatif', error));
     return usageExitCode;
   });

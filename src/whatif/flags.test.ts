@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Flags } from '../command/flags.ts';
-import { readRequest, whatIfFlags } from './flags.ts';
+import { whatIfFlags } from './flag-specs.ts';
+import { readRequest } from './flags.ts';
 import { defaultOptions } from './report.ts';
 
 function read(line: string) {

@@ -1,40 +1,20 @@
-// The flags of `whatif`, the same in the terminal and for `drydock whatif`.
+// Validates the flags of `whatif`.
 
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../api/quantity.ts';
-import { array, bool, duration, type FlagSpec, type Flags, int, text } from '../command/flags.ts';
+import type { Flags } from '../command/flags.ts';
 import { type AcceptPattern, parseAccept } from './accept.ts';
+import { nodeFlags } from './flag-specs.ts';
 import { checkLimit } from './input/limits.ts';
 import { defaultNodeCount, type NodeFlags } from './input/nodes.ts';
 import type { FileSelection } from './input/read-manifests.ts';
 import type { TimingFlags } from './input/timing.ts';
-import { defaultOptions, type RunOptions } from './report.ts';
+import type { RunOptions } from './report.ts';
 
 export const maxSeeds = 100;
 const maxBudget = 10_000;
 export const maxDurationMs = 30 * 60_000;
 /** Catches a size without its unit. */
 const minNodeMemory = '1Mi';
-
-const nodeFlags = [
-  int('nodes', 'With -f: simulate this many nodes'),
-  int('zones', 'With -f: spread the nodes over this many zones'),
-  text('node-cpu', 'With -f: the allocatable CPU of each node, such as 2 or 500m'),
-  text('node-memory', 'With -f: the allocatable memory of each node, such as 4Gi'),
-];
-
-export const whatIfFlags: FlagSpec[] = [
-  array('filename', 'Test a file, a folder or - (standard input) instead of the cluster', { short: 'f' }),
-  bool('recursive', 'With -f: also read the subfolders', { short: 'R' }),
-  text('namespace', 'Test only this namespace. With -f: the namespace of objects that name none', { short: 'n' }),
-  text('output', 'Output format: json', { short: 'o', choices: ['json'] }),
-  array('accept', 'Show this Service or workload, but leave it out of the result: KIND/NAME or KIND/NAMESPACE/NAME'),
-  int('faults', 'With 2, also try pairs of disruptions', { default: `${defaultOptions.faults}`, choices: ['1', '2'] }),
-  int('budget', 'The most pairs to try', { default: `${defaultOptions.budget}` }),
-  int('seeds', 'The number of pod placements to try', { default: `${defaultOptions.seeds}` }),
-  duration('startup', 'The time that every container needs before it serves, instead of the observed or assumed one'),
-  duration('shutdown', 'The time that every container needs to exit after SIGTERM'),
-  ...nodeFlags,
-];
 
 /** What one call asks for. Without `paths`, it tests the cluster. */
 export interface WhatIfRequest extends FileSelection, TimingFlags, NodeFlags {

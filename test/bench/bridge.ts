@@ -19,7 +19,8 @@ import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
 import { type Headless, startHeadless } from '../../src/bridge/headless/headless.ts';
 import { openKubectlBridge, type PageEndpoint } from '../../src/bridge/site/kubectl-bridge.ts';
 import { openSite } from '../../src/bridge/site/site.ts';
-import { parseServeOptions } from '../../src/cli/serve-flags.ts';
+import { parseFlags } from '../../src/cli/dispatch.ts';
+import { readServeOptions } from '../../src/cli/serve-flags.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { ScaledClock } from '../../src/env/scaled-clock.ts';
 import { linesOf } from '../../src/lib/async/lines.ts';
@@ -114,7 +115,7 @@ async function onOneEngine(): Promise<void> {
     if (!wanted('pods') && !wanted('service')) return;
     const docker = ['--nodes=2', `--docker=${engine.socketPath}`, `--docker-log=${join(folder, 'docker.log')}`];
     const flags = ['--secure-port=0', '--offline', `--kubeconfig-out=${kubeconfigs.direct}`, ...docker];
-    const cluster = await startHeadless(parseServeOptions(flags));
+    const cluster = await startHeadless(readServeOptions(parseFlags(['serve', ...flags])));
     try {
       // The cluster's own start must not count.
       await waitForAddons(addonClient(cluster.fetch), withDependencies(['coredns']), ['Ready'], waiting);
@@ -224,7 +225,7 @@ async function main(): Promise<void> {
   const docker = engines.map(({ socketPath }) => `--docker=${socketPath}`);
   const log = docker.length > 0 ? [`--docker-log=${join(folder, 'docker.log')}`] : [];
   const flags = ['--secure-port=0', `--kubeconfig-out=${kubeconfigs.direct}`, ...docker, ...log];
-  const cluster = await startHeadless(parseServeOptions(flags));
+  const cluster = await startHeadless(readServeOptions(parseFlags(['serve', ...flags])));
   const clock = new ScaledClock();
   const closeBridge = await openBridge(cluster, clock);
   try {

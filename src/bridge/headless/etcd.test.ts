@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseServeOptions } from '../../cli/serve-flags.ts';
+import { parseFlags } from '../../cli/dispatch.ts';
+import { readServeOptions } from '../../cli/serve-flags.ts';
 import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { createNodeHost } from '../../cluster/in-process/node-host.ts';
 import { nullDisk } from '../../env/null-disk.ts';
@@ -12,7 +13,7 @@ import { checkMemberCount, startLocalEtcd } from './etcd.ts';
 import { headlessPlan } from './plan.ts';
 
 async function localEtcd(count: number, quotaBytes?: number) {
-  const plan = headlessPlan(parseServeOptions([`--etcd-members=${count}`]));
+  const plan = headlessPlan(readServeOptions(parseFlags(['serve', `--etcd-members=${count}`])));
   const cluster = new InProcessCluster(plan, (events) => createNodeHost(events, nullDisk));
   onTestFinished(() => cluster.stop());
   const connect = await startLocalEtcd(cluster, nullDisk, { durable: false, quotaBytes });

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { parseServeOptions } from '../../cli/serve-flags.ts';
+import { parseFlags } from '../../cli/dispatch.ts';
+import { readServeOptions } from '../../cli/serve-flags.ts';
 import { channels, encodeFrame } from '../../lib/http/channel-stream.ts';
 import { fetchWithCa } from '../outbound/tls-client.ts';
 import { startHeadless } from './headless.ts';
@@ -23,7 +24,7 @@ function temporaryDirectory(): string {
 }
 
 async function start(options: Partial<ServeOptions>) {
-  const cluster = await startHeadless({ ...parseServeOptions(['--secure-port=0']), ...options });
+  const cluster = await startHeadless({ ...readServeOptions(parseFlags(['serve', '--secure-port=0'])), ...options });
   onTestFinished(() => cluster.stop());
   const headers = { authorization: `Bearer ${cluster.adminToken}`, 'content-type': 'application/json' };
   const send = (path: string, init?: RequestInit) =>

@@ -14,14 +14,14 @@ test('init writes a valid course, and never overwrites', () => {
   onTestFinished(() => log.mockRestore());
   const { root, site } = workspace();
   const directory = join(root, 'Systèmes répartis (2027)');
-  initCourse([directory]);
+  initCourse(directory);
   expect(readCourse(directory, site)).toMatchObject({
     course: { id: 'systemes-repartis-2027' },
     errors: [],
     warnings: [],
   });
   writeFiles(directory, { 'course.yaml': 'mine' });
-  expect(() => initCourse([directory])).toThrow('already exists, so nothing was written');
+  expect(() => initCourse(directory)).toThrow('already exists, so nothing was written');
   expect(readFileSync(join(directory, 'course.yaml'), 'utf8')).toBe('mine');
 });
 

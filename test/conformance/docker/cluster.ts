@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { parseServeOptions } from '../../../src/cli/serve-flags.ts';
+import { parseFlags } from '../../../src/cli/dispatch.ts';
+import { readServeOptions } from '../../../src/cli/serve-flags.ts';
 import type { DockerSettings } from '../../../src/cri/docker/settings.ts';
 import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
 import { realClock } from '../../../src/env/scaled-clock.ts';
@@ -24,7 +25,7 @@ export function startTwoNodes(
   { settings, trace = false }: { settings?: DockerSettings; trace?: boolean },
 ): Promise<Headless> {
   const docker = ['--nodes=2', `--docker=unix://${engine.socketPath}`, `--docker-log=${join(logFolder, 'docker.log')}`];
-  const options = parseServeOptions(['--secure-port=0', '--offline', ...docker, ...flags]);
+  const options = readServeOptions(parseFlags(['serve', '--secure-port=0', '--offline', ...docker, ...flags]));
   if (settings && options.docker) options.docker.settings = settings;
   return startHeadless({ ...options, trace });
 }

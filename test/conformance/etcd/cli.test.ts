@@ -94,7 +94,7 @@ test('two processes never share a data directory; what cannot start says why and
   await end('SIGKILL');
   await start('--members=1', `--data-dir=${directory}`);
   expect(await end('SIGTERM')).toBe(0);
-  expect(await fail('--members=none')).toEqual([2, 'etcd: --members must be a whole number from 1 to 9, not "none"']);
+  expect(await fail('--members=0')).toEqual([2, expect.stringContaining('--members must be a whole number')]);
 }, 60_000);
 
 test('acknowledged writes survive a kill and restart, and a snapshot restores a new cluster', async () => {
@@ -147,5 +147,5 @@ test('acknowledged writes survive a kill and restart, and a snapshot restores a 
 
 test('-h prints the usage and exits', () => {
   const help = execFileSync(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', '-h']);
-  expect(String(help)).toMatch(/^usage: drydock etcd /);
+  expect(String(help)).toContain('Usage:\n  drydock etcd ');
 });

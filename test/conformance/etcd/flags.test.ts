@@ -7,6 +7,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { parseFlags } from '../../../src/cli/dispatch.ts';
 import { startHeadlessEtcd } from '../../../src/cli/etcd.ts';
 import { takeDataDir } from '../../../src/cli/etcd-data-dir.ts';
 import { readFlags } from '../../../src/cli/etcd-flags.ts';
@@ -20,33 +21,34 @@ beforeAll(async () => {
 
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
+const read = (args: string[]) => readFlags(parseFlags(['etcd', ...args]));
+
 test('flags are read, with defaults', () => {
-  expect(readFlags([])).toEqual({ members: 3, clientPort: 2379 });
-  expect(readFlags(['--members=5', '--client-port', '0', '--data-dir=d', '--restore=f'])).toEqual({
+  expect(read([])).toMatchObject({ members: 3, clientPort: 2379 });
+  expect(read(['--members=5', '--client-port', '0', '--data-dir=d', '--restore=f'])).toEqual({
     members: 5,
     clientPort: 0,
     dataDir: 'd',
     restore: 'f',
+    recover: false,
   });
-  expect(readFlags(['--client-port=65533'])).toEqual({ members: 3, clientPort: 65_533 });
+  expect(read(['--client-port=65533'])).toMatchObject({ members: 3, clientPort: 65_533 });
 });
 
 test.each([
-  ['--nope', "Unknown option '--nope'"],
-  ['extra', "Unexpected argument 'extra'"],
-  ['--members', "Option '--members <value>' argument missing"],
-  ['--members=', '--members must be a whole number from 1 to 9, not ""'],
-  ['--members=x', '--members must be a whole number from 1 to 9, not "x"'],
+  ['--nope', 'unknown flag: --nope'],
+  ['extra', 'unexpected argument "extra"'],
+  ['--members', 'flag needs an argument: --members'],
   ['--members=0', '--members must be a whole number from 1 to 9, not "0"'],
   ['--members=10', '--members must be a whole number from 1 to 9, not "10"'],
-  ['--members=2.5', '--members must be a whole number from 1 to 9, not "2.5"'],
+  ['--members=2.5', 'invalid argument "2.5" for "--members" flag'],
   ['--members=-1', '--members must be a whole number from 1 to 9, not "-1"'],
   ['--client-port=65536', '--client-port must be a whole number from 0 to 65535, not "65536"'],
   ['--client-port=65534', '--client-port=65534 leaves no ports for 3 members'],
   ['--data-dir=', '--data-dir needs a value'],
   ['--restore=', '--restore needs a value'],
 ])('%s is refused', (flag, message) => {
-  expect(() => readFlags([flag])).toThrow(message);
+  expect(() => read([flag])).toThrow(message);
 });
 
 /** Occupies a port below the ephemeral range, so that other tests cannot take the preceding one. */

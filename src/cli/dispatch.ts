@@ -1,0 +1,48 @@
+// Parses a command line of `drydock`, and runs its subcommand.
+
+import { findCall } from '../command/call.ts';
+import { CliError } from '../command/errors.ts';
+import type { Flags } from '../command/flags.ts';
+import { messageOf } from '../lib/errors.ts';
+import { version } from '../lib/version.ts';
+import { type Command, drydock } from './commands.ts';
+
+/** Sets the call's flags, and returns its operands. Throws CliError. */
+function parse(call: ReturnType<typeof findCall<Command>>): string[] {
+  const { command, flags, path } = call;
+  const { args } = call.parse(undefined, (message) => new CliError(message));
+  if (command.commands && args.length > 0) throw new CliError(`unknown command "${args[0]}" for "${path}"`);
+  if (flags.bool('help')) return args;
+  const [min, max] = command.arity ?? [0, 0];
+  if (args.length > max) throw new CliError(`unexpected argument "${args[max]}": expected drydock ${command.use}`);
+  if (args.length < min) throw new CliError(`missing argument: expected drydock ${command.use}`);
+  // An unset variable in a script must not select the current folder.
+  if (args.includes('')) throw new CliError('an argument is empty');
+  return args;
+}
+
+/** For the callers that start a subcommand themselves, such as `npm start`. Throws if the words are invalid. */
+export function parseFlags(words: string[]): Flags {
+  const call = findCall(drydock, words);
+  parse(call);
+  return call.flags;
+}
+
+/** Exits the process on an error. A CliError stands for bad usage. */
+export async function dispatch(words: string[], entry: URL): Promise<void> {
+  const call = findCall(drydock, words);
+  const { command, flags, path } = call;
+  try {
+    const args = parse(call);
+    if (flags.bool('help')) console.log([call.help(), ...(command.notes ?? [])].join('\n').trimEnd());
+    else if (flags.bool('version')) console.log(version);
+    else await command.run({ flags, args, entry });
+  } catch (error) {
+    if (error instanceof CliError) {
+      console.error(`${path}: ${error.message.replace(/\.$/, '')}. See ${path} --help.`);
+      process.exit(command.usageExitCode ?? 1);
+    }
+    console.error(`drydock: ${messageOf(error)}`);
+    process.exit(1);
+  }
+}
