@@ -65,7 +65,7 @@ const rawImports = {
 const sourceUrls = (folder) => ({
   name: 'source-urls',
   setup: (build) =>
-    build.onLoad({ filter: /shell.wasm.(node-thread|programs.manifest)\.ts$/ }, ({ path }) => {
+    build.onLoad({ filter: /shell.wasm.(assets|programs.manifest)\.ts$/ }, ({ path }) => {
       const url = `new URL(${JSON.stringify(relative(realpathSync(folder), path))}, import.meta.url)`;
       return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: 'ts' };
     }),

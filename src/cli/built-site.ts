@@ -1,8 +1,7 @@
 // Locates the built page.
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 
 /** The `dist` directory of the enclosing package or checkout. */
 export function builtSite(): string {
@@ -15,22 +14,6 @@ export function builtSite(): string {
 export function checkDirectoryFlag(directory: string | undefined): void {
   if (directory !== undefined && !existsSync(join(directory, 'index.html')))
     throw new Error(`--directory=${directory} does not contain a built page`);
-}
-
-/** The content hash before a file's extension. */
-const assetHash = /-[\w-]{8}(?=\.\w+$)/;
-
-let assets: string[] | undefined;
-
-/**
- * Finds a file in the page's assets by its name without the hash.
- * @public Imported by the code that scripts/lib/command.mjs rewrites.
- */
-export function siteAsset(name: string): URL {
-  const folder = join(builtSite(), 'assets');
-  assets ??= readdirSync(folder);
-  const hashedName = assets.find((each) => each.replace(assetHash, '') === name);
-  return pathToFileURL(join(folder, hashedName ?? name));
 }
 
 export function warnIfNoNodeImage(site: string): void {

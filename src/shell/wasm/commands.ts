@@ -1,5 +1,6 @@
 // The shell's commands that are real programs, compiled to WebAssembly. See docs/reference/terminal.md.
 
+import { programUrl } from '#shell-assets';
 import { loadModule } from '../../env/load-module.ts';
 import type { ShellCommand } from '../command.ts';
 import { moduleAt } from './modules.ts';
@@ -8,8 +9,9 @@ import { programs } from './programs/manifest.ts';
 let host: typeof import('./run.ts') | undefined;
 
 const program =
-  (name: string, url: URL): ShellCommand =>
+  (name: string, source: URL): ShellCommand =>
   async (args, run) => {
+    const url = programUrl(source);
     const [loaded, module] = await loadModule(() => Promise.all([host ?? import('./run.ts'), moduleAt(url)]));
     host = loaded;
     return host.runProgram({ module, url: url.href }, name, args, run);

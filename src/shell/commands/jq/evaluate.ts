@@ -1,6 +1,7 @@
 // Runs jq, compiled to WebAssembly. The call blocks, so the page runs it in a worker (worker-client.ts).
 
 import { type Jq, loadJq } from 'jq-wasm';
+import { jqOptions } from '#shell-assets';
 
 export interface JqRequest {
   /** Concatenated JSON texts. */
@@ -19,6 +20,6 @@ export interface JqResult {
 let loading: Promise<Jq> | undefined;
 
 export async function evaluate({ input, filter, flags }: JqRequest): Promise<JqResult> {
-  loading ??= loadJq();
+  loading ??= loadJq(jqOptions());
   return (await loading).raw(input, filter, flags);
 }

@@ -1,0 +1,19 @@
+// Locates the shell's WebAssembly programs in the page and in a checkout. Import it as "#shell-assets", for which the
+// packed command has src/cli/packed-assets.ts instead.
+
+/** `url` is the one in the manifest. */
+export const programUrl = (url: URL): URL => url;
+
+/** By default, jq-wasm finds its own module. */
+export const jqOptions = (): { wasmURL?: URL } => ({});
+
+/**
+ * The utility worker as one script, for Node.js, where a TypeScript loader would have to start again in each thread.
+ * Modules are loaded at run time to keep them out of the page's bundle.
+ */
+export function workerScript(): string {
+  const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+  const { buildSync }: typeof import('esbuild') = load('esbuild');
+  const entryPoints = [load.resolve('../../../workers/utility.ts')];
+  return buildSync({ entryPoints, bundle: true, write: false }).outputFiles[0]!.text;
+}
