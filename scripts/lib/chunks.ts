@@ -19,8 +19,14 @@ const startup = [
   /\/addons\/(coredns|kube-proxy)\//,
 ];
 
-/** Files of their own, which offline.mjs leaves out of the first visit. OpenPGP.js's licence lets users replace it. */
-const separatePackage = /\/node_modules\/(?<name>openpgp|jschardet)\//;
+/** Chunks that are never merged, and that offline.mjs leaves out of the first visit. */
+const separateChunks = {
+  // Its licence lets users replace the file.
+  openpgp: /\/node_modules\/openpgp\//,
+  // With its importer, which would otherwise make a shared chunk load it.
+  jschardet: /\/node_modules\/jschardet\/|\/encoding\/code-pages\.ts$/,
+};
+const separateChunkOf = (id: string) => Object.entries(separateChunks).find(([, modules]) => modules.test(id))?.[0];
 
 /** The full page never loads these: a figure, and the host that runs `whatif` without workers. */
 const inThreadEntry = /\/(ui\/figure\/main|whatif\/local-host)\.ts$/;
@@ -53,12 +59,12 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
       const shared = `${bundle === 'page' ? 'index' : stem(roots[0] ?? '')}-shared`;
       for (const id of closure(targets, importsOf)) if (initial.has(id)) groups.set(id, shared);
       for (const { id } of all) {
-        const name = separatePackage.exec(id)?.groups?.['name'];
+        const name = separateChunkOf(id);
         if (name) groups.set(id, name);
       }
 
       const lazy = all
-        .filter(({ id }) => !initial.has(id) && !separatePackage.test(id))
+        .filter(({ id }) => !initial.has(id) && !separateChunkOf(id))
         .map(({ id, code, importedIds }) => ({
           id,
           size: code?.length ?? 0,
