@@ -124,10 +124,10 @@ skipIf(noImage).describe('docker compose', { timeout: 300_000 }, () => {
     expect(await lab('run --rm job cat /proc/1/comm')).toMatch(/docker-init\n$/);
   });
 
-  test("a link's alias resolves in the linking service and in others, also after a recreation", async () => {
+  test("a link's alias resolves only in the linking service, also after a recreation", async () => {
     await lab('up -d --force-recreate db');
     expect(await lab('exec web nslookup -type=a database')).toContain('Name:');
-    expect(await lab('run --rm job nslookup -type=a database')).toContain('Name:');
+    expect(await failure('run --rm job sh -c "nslookup -type=a database >&2"')).toContain('NXDOMAIN');
   });
 
   test('a link on the default bridge follows the recreation of its target', async () => {

@@ -29,6 +29,21 @@ test("run's capabilities override the service's", async () => {
   expect(options).toMatchObject({ capAdd: ['SYS_TIME', 'CHOWN'], capDrop: ['NET_ADMIN'] });
 });
 
+test("a link's alias is known only to the linking service", async () => {
+  const services = { web: { image: 'web', links: ['db:database'] }, db: { image: 'web' } };
+  const { created } = await runWithFakeDaemon('up db', services, { local: ['web'] });
+  expect(created?.networks).toEqual([{ name: 'shop_default', aliases: ['db'] }]);
+});
+
+test('a repeated container name or a missing env file stops only the services that have it', async () => {
+  const named = { image: 'web', container_name: 'app' };
+  const services = { a: named, b: named, c: { image: 'web', env_file: 'missing.env' } };
+  const errorOf = async (line: string) => (await runWithFakeDaemon(line, services, { local: ['web'] })).error;
+  expect(await errorOf('up a')).toBe('');
+  expect(await errorOf('up a b')).toContain('container name "app" is already in use by service a');
+  expect(await errorOf('up c')).toContain('missing.env not found');
+});
+
 test("a link from the host's network is refused", async () => {
   const services = { web: { image: 'web', network_mode: 'host', links: ['db'] }, db: { image: 'web' } };
   const { error } = await runWithFakeDaemon('up --no-deps web', services, { local: ['web'] });

@@ -9,7 +9,6 @@ import type { ResourceOptions } from '../dockerd/resources.ts';
 import { absolute, isWithin } from '../files/path.ts';
 import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
 import { label } from './labels.ts';
-import { linkAliases } from './link-aliases.ts';
 import type { Project } from './loader/load.ts';
 import { singular } from './loader/references.ts';
 import { type Model, noNewPrivileges, type Service } from './loader/schema.ts';
@@ -96,7 +95,7 @@ function networksOf(model: Model, key: string, service: Service) {
 
   return Object.entries(networks).map(([network, attachment]) => ({
     name: model.networks[network]?.name ?? network,
-    aliases: [key, ...linkAliases(model, key), ...(attachment?.aliases ?? [])],
+    aliases: [key, ...(attachment?.aliases ?? [])],
   }));
 }
 

@@ -10,8 +10,8 @@ import { isRequested } from './context.ts';
 import { ensureImages } from './images.ts';
 import { label, labelOf, replicasOf, serviceOf } from './labels.ts';
 import { removeAll, stopAll } from './lifecycle.ts';
-import { warnAboutUndeclaredAliases } from './link-aliases.ts';
 import { linksOf } from './links.ts';
+import { checkContainerNames } from './loader/consistency.ts';
 import type { Project } from './loader/load.ts';
 import { restartedWith } from './loader/references.ts';
 import type { Service } from './loader/schema.ts';
@@ -39,7 +39,7 @@ async function handleOrphans(context: Context, project: Project): Promise<void> 
 
 /** Provides the images, networks and volumes of services, and removes or reports orphans. */
 export async function prepare(context: Context, project: Project, keys: string[]): Promise<void> {
-  warnAboutUndeclaredAliases(context, project.model, keys);
+  checkContainerNames(project.model, keys);
   for (const key of keys) warnAboutPlatform(context, project.model.services[key]!.platform);
   await ensureImages(context, project.model, keys);
   await ensureResources(context, project.model, keys, 'networks');

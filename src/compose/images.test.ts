@@ -61,15 +61,15 @@ test.for([
   expect(await runWithFakeDaemon('down --rmi=all', { a: { image } }, { byId })).toMatchObject({ steps, error: '' });
 });
 
-test("a service may use the default name of another one's image, with a warning", async () => {
-  const { steps, output } = await runWithFakeDaemon('up', { copy: { image: 'shop-web' }, web: { build: '.' } });
-  expect(steps).toEqual(['build']);
-  expect(output).toContain('Real Compose fails to pull "shop-web" for "copy"');
+test("the default name of another service's image is pulled, not built", async () => {
+  const { steps, error } = await runWithFakeDaemon('up', { copy: { image: 'shop-web' }, web: { build: '.' } });
+  expect(steps).toEqual(['pull shop-web']);
+  expect(error).toContain('give "web" the attribute image: shop-web');
 });
 
-test('pull succeeds if an image can only be built, and names the service', async () => {
+test('pull fails if an image can only be built, and names the service', async () => {
   const { output, error } = await runWithFakeDaemon('pull', { web });
-  expect(error).toBe('');
+  expect(error).toContain('add --ignore-buildable');
   expect(output).toContain('must be built from source by running: docker compose build web');
 });
 

@@ -71,7 +71,9 @@ async function pullImages(context: Context, model: Model, keys: string[]): Promi
     if (!builder) {
       if (!(await pullRequired(context, image))) throw pullFailure(key);
     } else if (!model.services[builder]!.image) {
-      warn(context, `Real Compose fails to pull "${image}" for "${key}". Give "${builder}" the same image attribute.`);
+      // Compose does not see that the default name of another service's image is the same.
+      if (await pullBuildable(context, image, builder)) continue;
+      throw new Error(`${pullFailure(key).message}: give "${builder}" the attribute image: ${image}`);
     } else if (flags.bool('no-build')) {
       // An image that stays missing is reported when its container is created.
       await pullRequired(context, image);

@@ -4,12 +4,12 @@ import type { Context } from '../docker/client.ts';
 import { type ContainerRecord, isActive } from '../dockerd/api.ts';
 import type { ComposeContext } from './context.ts';
 import { labelOf, replicasOf, serviceOf } from './labels.ts';
-import { loadProject, NoComposeFile, type Project } from './loader/load.ts';
+import { loadProject, type Project } from './loader/load.ts';
 import { placeText, warn } from './output.ts';
 
 /** The containers that a command acts on. */
 export interface Group {
-  /** Undefined if there is no Compose file. */
+  /** Undefined if there is no valid Compose file. */
   project: Project | undefined;
   containers: ContainerRecord[];
 }
@@ -20,7 +20,11 @@ export interface FoundGroup extends Group {
   all: ContainerRecord[];
 }
 
-export function openProject(context: ComposeContext, services = context.args): Promise<Project> {
+export function openProject(
+  context: ComposeContext,
+  services = context.args,
+  { readsAllEnvFiles = false } = {},
+): Promise<Project> {
   const { io, globals } = context;
   return loadProject({
     read: (path) => io.files.read(path),
@@ -32,6 +36,7 @@ export function openProject(context: ComposeContext, services = context.args): P
     name: globals.string('project-name'),
     profiles: globals.list('profile'),
     services,
+    readsAllEnvFiles,
   });
 }
 
@@ -42,11 +47,11 @@ export async function containersOf({ daemon }: Context, projectName: string): Pr
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 }
 
-/** The containers of the named services, or of all enabled ones. With a project name, no file is needed. */
+/** The containers of the named services, or of all enabled ones. With a project name, no valid file is needed. */
 export async function findContainers(context: ComposeContext, services = context.args): Promise<FoundGroup> {
   const givenName = context.globals.string('project-name') || context.io.variable('COMPOSE_PROJECT_NAME');
   const project = await openProject(context, services).catch((error) => {
-    if (givenName && error instanceof NoComposeFile) return undefined;
+    if (givenName && context.globals.list('file').length === 0) return undefined;
     throw error;
   });
   const projectName = project?.model.name ?? givenName ?? '';

@@ -21,11 +21,9 @@ test.for(rows)('%s', async ([situation = '', recorded = '']) => {
   const expected = recorded.split(/ +/).map((cell, column) => `${commands[column]}: ${cell}`);
   const actual: string[] = [];
   for (const command of commands) {
-    const { steps, error, output } = await runWithFakeDaemon(`${command} web`, { web }, places);
+    const { steps, error } = await runWithFakeDaemon(`${command} web`, { web }, places);
     const letters = steps.map((step) => (step === 'build' ? 'B' : 'P')).join('');
-    // Where `pull` fails for an image that can be built, ours only warns.
-    const fails = error || output.includes('Real Compose exits with 1');
-    const cell = fails ? `${letters}!` : letters || '.';
+    const cell = error ? `${letters}!` : letters || '.';
     actual.push(`${command}: ${cell}`);
   }
   expect(actual).toEqual(expected);

@@ -3,6 +3,7 @@
 import { Scalar, stringify } from 'yaml';
 import { bool } from '../../command/flags.ts';
 import type { ComposeCommand } from '../context.ts';
+import { checkContainerNames } from '../loader/consistency.ts';
 import type { Project } from '../loader/load.ts';
 import { usedResources } from '../loader/references.ts';
 import { mapValues } from '../loader/rules.ts';
@@ -48,7 +49,7 @@ function isOmitted(key: string, value: unknown): boolean {
   if (alwaysShown.includes(key)) return false;
   if (key === 'create_host_path') return value === true;
   if (sizes.includes(key)) return value === '0';
-  const isCollection = Array.isArray(value) || (isMapping(value) && (tables.includes(key) || key === 'resources'));
+  const isCollection = Array.isArray(value) || (isMapping(value) && [...tables, 'resources', 'options'].includes(key));
   return isCollection ? Object.keys(value).length === 0 : !value;
 }
 
@@ -96,7 +97,8 @@ export const config: ComposeCommand = {
   flags: [bool('quiet', 'Only validate', { short: 'q' }), bool('services', 'Print the names of the services')],
   async action(context) {
     const { io, flags } = context;
-    const project = await openProject(context);
+    const project = await openProject(context, context.args, { readsAllEnvFiles: true });
+    checkContainerNames(project.model, project.selected);
     if (flags.bool('quiet')) return;
     if (flags.bool('services')) io.stdout(project.selected.map((key) => `${key}\n`).join(''));
     else io.stdout(projectYaml(project));

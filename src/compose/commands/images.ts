@@ -79,14 +79,15 @@ export const pull: ComposeCommand = {
     const { model, selected } = await openProject(context);
     const keys = args.length > 0 && !flags.bool('include-deps') ? args : selected;
     const mustBuild = await pullServices(context, model, keys);
-    if (mustBuild.length === 0) return;
+    if (mustBuild[0] === undefined) return;
 
     warn(
       context,
       `Some service image(s) must be built from source by running: docker compose build ${mustBuild.join(' ')}`,
     );
-    if (!flags.bool('ignore-pull-failures')) {
-      warn(context, 'Real Compose exits with 1 here. To skip these images, use --ignore-buildable.');
-    }
+    if (flags.bool('ignore-pull-failures')) return;
+    throw new Error(
+      `${pullFailure(mustBuild[0]).message}: to skip the images that can be built, add --ignore-buildable`,
+    );
   },
 };

@@ -1,12 +1,12 @@
 // The rules for names with values, such as variables and labels, which are written as a mapping or as NAME=VALUE.
 
 import { asAssignments } from './merge.ts';
-import { nullable, type Rule, type Scope, scalar, table, tolerate } from './rules.ts';
+import { fail, nullable, type Rule, type Scope, scalar, table } from './rules.ts';
 import { parseAssignment } from './short-syntax.ts';
 
 function parseVariable(item: string, scope: Scope): [string, string | null] {
   const [name, value] = parseAssignment(item);
-  if (/\s$/.test(name)) tolerate(scope, `declares "${name}" with a trailing space`);
+  if (/\s$/.test(name)) fail(scope, `declares "${name}" with a trailing space: write NAME=value`);
   return [name, value];
 }
 

@@ -1,20 +1,8 @@
-// Finds the contradictions in a merged project that Compose refuses. One that would lose a value is an error here too.
+// Finds the contradictions in a merged project that Compose refuses.
 
 import { invalidService } from './references.ts';
-import { errorAt, type Scope, tolerate } from './rules.ts';
+import { errorAt } from './rules.ts';
 import type { Model, Service } from './schema.ts';
-
-interface LoadedProject {
-  model: Model;
-  selected: string[];
-  /** The services that are enabled even if none is named. Compose checks only these. */
-  active: string[];
-  declared: string[];
-}
-
-type Warn = Scope['warn'];
-/** A key, and what is wrong with it. */
-type Contradiction = [key: string, problem: string];
 
 /** The keys that `deploy` contradicts, each with the key that it has there. */
 function* keysOverriddenByDeploy({ cpus, mem_limit = '0', pids_limit, scale, deploy }: Service): Generator<string[]> {
@@ -26,8 +14,8 @@ function* keysOverriddenByDeploy({ cpus, mem_limit = '0', pids_limit, scale, dep
   if (pids_limit && pids_limit !== limits.pids) yield ['pids_limit', 'resources.limits.pids'];
 }
 
-function refuseConflicts(name: string, service: Service, declared: Set<string>): void {
-  const { network_mode, networks = {}, depends_on = {} } = service;
+function refuseConflicts(name: string, service: Service): void {
+  const { network_mode, networks = {}, container_name, scale, deploy } = service;
   if (network_mode && Object.keys(networks).length > 0) {
     const problem = `service ${name} declares mutually exclusive \`network_mode\` and \`networks\``;
     throw errorAt(['services', name, 'network_mode'], `${problem}: invalid compose project`);
@@ -37,72 +25,87 @@ function refuseConflicts(name: string, service: Service, declared: Set<string>):
     const problem = `services.${name}: can't set distinct values on '${key}' and 'deploy.${deployKey}'`;
     throw errorAt(['services', name, key], `${problem}: invalid compose project`);
   }
-  const missing = Object.keys(depends_on).find((dependency) => !declared.has(dependency));
-  if (missing) throw invalidService(name, `depends on undefined service "${missing}"`, 'depends_on');
+  if (container_name && (scale ?? deploy?.replicas ?? 1) > 1) {
+    const countKey = scale === undefined ? 'deploy.replicas' : 'scale';
+    const problem = `services.${countKey}: can't set container_name and ${name} as container name must be unique`;
+    throw errorAt(['services', name, 'container_name'], `${problem}: invalid compose project. Remove container_name`);
+  }
 }
 
-function* mountContradictions({ tmpfs = [], volumes = [] }: Service): Generator<Contradiction> {
-  const targets = new Set<string>();
+function checkDependencies(
+  name: string,
+  { depends_on = {} }: Service,
+  active: Set<string>,
+  declared: Set<string>,
+): void {
+  for (const [dependency, { required }] of Object.entries(depends_on)) {
+    if (active.has(dependency) || (declared.has(dependency) && !required)) continue;
+    const error = invalidService(name, `depends on undefined service "${dependency}"`, 'depends_on');
+    if (declared.has(dependency)) error.message += '. Enable its profile with --profile, or set required: false';
+    throw error;
+  }
+}
+
+function checkMountTargets(name: string, { tmpfs = [], volumes = [] }: Service): void {
   const mounts = [
-    ...tmpfs.map((mount) => ({ key: 'tmpfs', target: mount.split(':')[0] ?? '' })),
-    ...volumes.map(({ target }) => ({ key: 'volumes', target })),
+    ...tmpfs.map((mount, index) => ({ key: 'tmpfs', index, target: mount.split(':')[0] })),
+    ...volumes.map(({ target }, index) => ({ key: 'volumes', index, target })),
   ];
-  for (const { key, target } of mounts) {
-    if (targets.has(target)) yield [key, `has the target ${target}, which is already mounted`];
-    targets.add(target);
-  }
-}
-
-function* serviceContradictions(service: Service): Generator<Contradiction> {
-  const { container_name, deploy, scale } = service;
-  if (container_name && (deploy?.replicas ?? scale ?? 1) > 1) {
-    yield ['container_name', 'must be unique, but deploy.replicas is above 1'];
-  }
-  yield* mountContradictions(service);
-}
-
-function checkServices(project: LoadedProject, warn: Warn): void {
-  const active = new Set(project.active);
-  const declared = new Set(project.declared);
-  for (const name of active) {
-    const service = project.model.services[name]!;
-    refuseConflicts(name, service, declared);
-    const contradictions = [...serviceContradictions(service)];
-    for (const [dependency, { required }] of Object.entries(service.depends_on ?? {})) {
-      if (!required || active.has(dependency)) continue;
-      contradictions.push(['depends_on', `has the disabled service "${dependency}"`]);
+  const subjects = new Map<string | undefined, string>();
+  for (const { key, index, target } of mounts) {
+    const subject = `services.${name}.${key}[${index}]`;
+    const earlier = subjects.get(target);
+    if (earlier) {
+      throw errorAt(
+        ['services', name, key],
+        `${subject}: target ${target} already mounted as ${earlier}: remove one of them`,
+      );
     }
-    for (const [key, problem] of contradictions) tolerate({ path: ['services', name, key], warn }, problem);
+    subjects.set(target, subject);
   }
 }
 
-function checkContainerNames({ services }: Model, selected: string[], warn: Warn): void {
-  const taken = new Set<string>();
-  for (const key of selected) {
-    const name = services[key]?.container_name;
-    if (!name) continue;
-    const path = ['services', key, 'container_name'];
-    if (taken.has(name)) tolerate({ path, warn }, `"${name}" is already in use by another service`);
-    taken.add(name);
-  }
-}
+/** The keys that Compose takes the content from. Only `file` is supported here. */
+const contentKeys = { secrets: 'file|environment', configs: 'file|environment|content' };
 
-function checkResources({ volumes, secrets, configs }: Model, warn: Warn): void {
-  for (const [name, { external, name: _, ...others }] of Object.entries(volumes)) {
+function checkResources(model: Model): void {
+  for (const [name, { external, name: _, ...others }] of Object.entries(model.volumes)) {
     const conflicting = Object.keys(others).find((key) => !key.startsWith('x-'));
     if (!external || !conflicting) continue;
     const problem = `conflicting parameters "external" and "${conflicting}" specified`;
     throw errorAt(['volumes', name], `volumes.${name}: ${problem}`);
   }
-  for (const [kind, resources] of Object.entries({ secrets, configs })) {
-    for (const [name, { file, external }] of Object.entries(resources)) {
-      if (file === undefined && !external) tolerate({ path: [kind, name], warn }, 'must have a file');
+  for (const kind of ['secrets', 'configs'] as const) {
+    for (const [name, { file, external }] of Object.entries(model[kind])) {
+      if (file !== undefined || external) continue;
+      throw errorAt([kind, name], `${kind}.${name}: one of ${contentKeys[kind]} must be set: add file: PATH`);
     }
   }
 }
 
-export function checkConsistency(project: LoadedProject, warn: Warn): void {
-  checkServices(project, warn);
-  checkContainerNames(project.model, project.selected, warn);
-  checkResources(project.model, warn);
+/** Compose checks only the `active` services, which are enabled even if none is named. */
+export function checkConsistency(model: Model, active: Set<string>, declared: Set<string>): void {
+  for (const name of active) {
+    const service = model.services[name]!;
+    refuseConflicts(name, service);
+    checkDependencies(name, service, active, declared);
+    checkMountTargets(name, service);
+  }
+  checkResources(model);
+}
+
+/** Compose checks this only in `config`, and for the services whose containers it creates. */
+export function checkContainerNames({ services }: Model, keys: string[]): void {
+  const owners = new Map<string, string>();
+  for (const key of keys) {
+    const name = services[key]?.container_name;
+    if (!name) continue;
+    const owner = owners.get(name);
+    if (owner) {
+      throw new Error(
+        `services.${key}: container name "${name}" is already in use by service ${owner}: rename one of them`,
+      );
+    }
+    owners.set(name, key);
+  }
 }

@@ -2,7 +2,7 @@
 
 import { plainLines } from '../../lib/encoding/text.ts';
 import type { ProjectFiles } from './files.ts';
-import { maxExpandedSize, type Reporter } from './reporter.ts';
+import { maxExpandedSize } from './reporter.ts';
 import { errorAt, type Path } from './rules.ts';
 import { type Source, sourcesOf } from './source.ts';
 
@@ -10,12 +10,10 @@ export class ComposeDocuments {
   /** By absolute path, in the order of reading. */
   readonly byFile = new Map<string, Source[]>();
   private readonly files: ProjectFiles;
-  private readonly reporter: Reporter;
   private totalLength = 0;
 
-  constructor(files: ProjectFiles, reporter: Reporter) {
+  constructor(files: ProjectFiles) {
     this.files = files;
-    this.reporter = reporter;
   }
 
   /** `namedAt` is the key that refers to the file, if one does. */
@@ -23,13 +21,13 @@ export class ComposeDocuments {
     const known = this.byFile.get(file);
     if (known) return known;
 
-    const content = await this.files.text(file);
+    const content = await this.files.yamlText(file);
     if (content === undefined) throw errorAt(namedAt, `open ${file}: no such file or directory`);
     this.totalLength += content.length;
     if (this.totalLength > maxExpandedSize) {
       throw errorAt(namedAt, `the Compose files are larger than ${maxExpandedSize / 1e6} MB`);
     }
-    const sources = sourcesOf(file, plainLines(content), (message, at) => this.reporter.warn(message, at));
+    const sources = sourcesOf(file, plainLines(content));
     this.byFile.set(file, sources);
     return sources;
   }

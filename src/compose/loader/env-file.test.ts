@@ -43,13 +43,14 @@ test('reads a quoted value of 1 MB', async () => {
   expect((await load(`A="${value}"`)).environment?.['A']).toBe(value);
 });
 
-test.for<[string, string | Uint8Array, string]>([
-  ['Save it as UTF-8', Buffer.from('\ufeffA=é', 'utf16le'), 'é'],
-  ['ends its lines with CR', Buffer.from('A=a\rB=b\r'), 'a'],
-])('accepts what Compose does not, and warns: %s', async ([warning, content, value]) => {
-  expect(await load(content)).toMatchObject({
-    environment: { A: value },
-    warnings: [expect.stringContaining(warning)],
+test('refuses UTF-16', async () => {
+  await expect(load(Buffer.from('\ufeffA=é', 'utf16le'))).rejects.toThrow('save the file as UTF-8');
+});
+
+test('warns that a carriage return does not end a line', async () => {
+  expect(await load(Buffer.from('A=a\rB=b\r'))).toMatchObject({
+    environment: { A: 'a\rB=b' },
+    warnings: [expect.stringContaining('use LF or CRLF')],
   });
 });
 

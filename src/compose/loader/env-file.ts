@@ -2,12 +2,8 @@
 
 import { markdownFence } from './pasted-text.ts';
 import { valueOverhead } from './reporter.ts';
-import { errorIn, type Place, refusedByCompose } from './rules.ts';
+import { errorIn, type Place } from './rules.ts';
 import { InterpolationError, interpolate, UnsetVariableError, type Variables } from './variables.ts';
-
-export interface EnvFileContext extends Omit<Variables, 'tolerate'> {
-  warn(message: string, at: Place): void;
-}
 
 const blankCharacters = String.raw` \t\v\f\r\x85\xa0`;
 const blanks = new RegExp(`[${blankCharacters}]*`, 'y');
@@ -30,16 +26,14 @@ function unescapeSequence(sequence: string, octal?: string): string {
 class EnvFileParser {
   private readonly file: string;
   private readonly text: string;
-  private readonly context: EnvFileContext;
-  private readonly variables: Variables;
+  private readonly context: Variables;
   private position = 0;
   private line = 1;
 
-  constructor(file: string, text: string, context: EnvFileContext) {
+  constructor(file: string, text: string, context: Variables) {
     this.file = file;
     this.text = text;
     this.context = context;
-    this.variables = { ...context, tolerate: (problem) => this.tolerate(`a value ${problem}`) };
   }
 
   /** Yields each variable before it reads the next, which may refer to it. */
@@ -56,7 +50,7 @@ class EnvFileParser {
       if (problem) throw errorIn(this.place(), problem);
 
       if (this.isAtEndOfLine()) {
-        const inherited = this.variables.get(name);
+        const inherited = this.context.get(name);
         this.context.countSize(inherited?.length ?? 0);
         if (inherited !== undefined) yield [name, inherited];
         continue;
@@ -71,10 +65,6 @@ class EnvFileParser {
 
   private place(): Place {
     return { file: this.file, line: this.line };
-  }
-
-  private tolerate(problem: string): void {
-    this.context.warn(refusedByCompose(problem), this.place());
   }
 
   private advance(end: number): void {
@@ -136,7 +126,7 @@ class EnvFileParser {
 
   private interpolate(text: string): string {
     try {
-      return interpolate(text, this.variables);
+      return interpolate(text, this.context);
     } catch (cause) {
       if (!(cause instanceof InterpolationError)) throw cause;
       throw Object.assign(errorIn(this.place(), cause.message), { isUnset: cause instanceof UnsetVariableError });
@@ -145,7 +135,7 @@ class EnvFileParser {
 }
 
 /** Adds the file's variables to `values`. In references, those of `context` take precedence. */
-export function parseEnvFile(file: string, text: string, context: EnvFileContext, values: Map<string, string>): void {
+export function parseEnvFile(file: string, text: string, context: Variables, values: Map<string, string>): void {
   const get = (name: string) => context.get(name) ?? values.get(name);
   for (const [name, value] of new EnvFileParser(file, text, { ...context, get }).assignments()) {
     context.countSize(valueOverhead);

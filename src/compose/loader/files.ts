@@ -1,12 +1,13 @@
 // Reads the files of a project, each only once.
 
 import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
+import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import type { Read } from './default-files.ts';
 import { maxExpandedSize, type Reporter } from './reporter.ts';
 import { errorIn } from './rules.ts';
 
 export class ProjectFiles {
-  private readonly texts = new Map<string, string | undefined>();
+  private readonly contents = new Map<string, string | Uint8Array | undefined>();
   private readonly read: Read;
   private readonly reporter: Reporter;
 
@@ -15,27 +16,35 @@ export class ProjectFiles {
     this.reporter = reporter;
   }
 
-  /** Undefined if there is no such file. CRLF is kept, since it is part of a quoted value in an env file. */
-  async text(file: string): Promise<string | undefined> {
-    if (!this.texts.has(file)) {
-      const content = await this.read(file);
-      this.texts.set(file, content === undefined ? undefined : this.decode(file, content));
-    }
-    return this.texts.get(file);
+  /** Undefined if there is no such file. */
+  async yamlText(file: string): Promise<string | undefined> {
+    const content = await this.contentOf(file);
+    if (typeof content !== 'object') return content;
+    const text = decodeUnicode(content);
+    if (text === undefined) throw errorIn({ file, line: 1 }, 'yaml: invalid UTF-8 octet: save the file as UTF-8');
+    return text;
   }
 
-  private decode(file: string, content: string | Uint8Array): string {
+  /** Undefined if there is no such file. CRLF is kept, since it is part of a quoted value. */
+  async envText(file: string): Promise<string | undefined> {
+    const content = await this.contentOf(file);
     const at = { file, line: 1 };
-    if (content.length > maxExpandedSize) throw errorIn(at, `the file is larger than ${maxExpandedSize / 1e6} MB`);
-    if (typeof content === 'string') return content.replace(/^\ufeff/, '');
-
-    const encoding = getBOMEncoding(content) ?? 'utf-8';
-    if (encoding !== 'utf-8') {
-      this.reporter.warn(`${file} is read as ${encoding}. Save it as UTF-8, or Docker Compose may refuse it`, at);
+    if (typeof content === 'object' && getBOMEncoding(content)?.startsWith('utf-16')) {
+      throw errorIn(at, 'unexpected character "\ufffd" in variable name: save the file as UTF-8, not UTF-16');
     }
-    const text = new TextDecoder(encoding).decode(content);
-    if (!text.includes('\r') || text.includes('\n')) return text;
-    this.reporter.warn(`${file} ends its lines with CR. Save it with LF, or Docker Compose may misread it`, at);
-    return text.replaceAll('\r', '\n');
+    const text = typeof content === 'object' ? new TextDecoder().decode(content) : content?.replace(/^\ufeff/, '');
+    if (text?.includes('\r') && !text.includes('\n')) {
+      this.reporter.warn('a carriage return alone does not end a line: use LF or CRLF', at);
+    }
+    return text;
+  }
+
+  private async contentOf(file: string): Promise<string | Uint8Array | undefined> {
+    if (!this.contents.has(file)) this.contents.set(file, await this.read(file));
+    const content = this.contents.get(file);
+    if (content && content.length > maxExpandedSize) {
+      throw errorIn({ file, line: 1 }, `the file is larger than ${maxExpandedSize / 1e6} MB`);
+    }
+    return content;
   }
 }

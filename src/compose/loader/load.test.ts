@@ -96,16 +96,36 @@ describe('an override', () => {
   });
 });
 
-test.for<[string, object]>([
-  ['user: 1000', { user: '1000' }],
-  ['command: [sleep, 3600]', { command: ['sleep', '3600'] }],
-  ['command: echo (a)', { command: ['echo', '(a)'] }],
-  ['environment: {80: http}', { environment: { 80: 'http' } }],
-  [`user: \${A:-{}} \${HOME}`, { user: '{} /home/you' }],
-])('accepts %s, which Compose refuses, with a warning', async ([line, expected]) => {
-  const { web, warnings } = await load(line);
-  expect(web).toMatchObject(expected);
-  expect(warnings).toEqual([expect.stringContaining('Docker Compose refuses this')]);
+test.for([
+  ['user: 1000', 'services.web.user must be a string: put it in quotes'],
+  ['command: [sleep, 3600]', 'services.web.command.1 must be a string: put it in quotes'],
+  ['command: echo (a)', 'invalid command line string: put "(" in quotes'],
+  ['environment: {80: http}', 'non-string key in services.web.environment: 80: put it in quotes'],
+  ['environment: [A = 1]', 'trailing space: write NAME=value'],
+  [`user: \${A:-{}} \${HOME}`, 'invalid interpolation format'],
+  ['ports: [80/http]', 'invalid proto: http'],
+  ['depends_on: {web: {required: true}}', "missing property 'condition': add condition: service_started"],
+  ['tmpfs: [/a, /b]\n    volumes: [/b]', 'volumes[0]: target /b already mounted as services.web.tmpfs[1]'],
+  ['container_name: web\n    scale: 2', 'container name must be unique'],
+  ['depends_on: [db]\n  db: {image: db, profiles: [data]}', 'undefined service "db": invalid compose project. Enable'],
+  ['volumes: [d:/data]\nvolumes: {d: }', 'a volume name with at least two letters'],
+  ['tty: true\nversion: 3.8', 'version must be a string: remove this obsolete line'],
+  ['tty: true\n---', 'top-level object must be a mapping: remove this ---'],
+  ['tty: true\nvolumes: {my data: }', "volumes additional properties 'my data' not allowed"],
+  ['tty: true\nsecrets: {token: {}}', 'secrets.token: one of file|environment must be set'],
+])('refuses %j, as Compose does', async ([line, message]) => {
+  await expect(load(line!)).rejects.toThrow(message);
+});
+
+test('a Compose file may be UTF-16, but not in a code page', async () => {
+  const text = withImage('user: é');
+  const { services, warnings } = await loadFiles({ 'compose.yaml': Buffer.from(`\ufeff${text}`, 'utf16le') });
+  expect([services['web']?.user, warnings]).toEqual(['é', []]);
+  await expect(loadFiles({ 'compose.yaml': Buffer.from(text, 'latin1') })).rejects.toThrow('save the file as UTF-8');
+});
+
+test('a network may have any name', async () => {
+  expect((await load('networks: [my net]\nnetworks: {my net: }')).web.networks).toEqual({ 'my net': null });
 });
 
 test.for<[string, string, number, RegExp]>([
@@ -158,12 +178,12 @@ describe('limits', () => {
   });
 
   test('says when it stops warning', async () => {
-    const { warnings } = await load(`command: [${repeated(200, String)}]`);
+    const { warnings } = await load(`command: ${repeated(200, (index) => `$V${index}`)}`);
     expect(warnings.slice(100)).toEqual(['only the first 100 warnings are shown']);
   });
 });
 
 test('a word of .env that only its second reading expands is checked too', async () => {
-  const { warnings } = await loadFiles({ 'compose.yaml': withImage(), '.env': `V=\${S:+\${MODE-a}\nS=1\n` });
-  expect(warnings.map(({ message }) => message)).toEqual([expect.stringMatching(/interpolation format.*refuses this/)]);
+  const files = { 'compose.yaml': withImage(), '.env': `V=\${S:+\${MODE-a}\nS=1\n` };
+  await expect(loadFiles(files)).rejects.toThrow('invalid interpolation format');
 });

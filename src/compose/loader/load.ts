@@ -1,7 +1,6 @@
 // Loads a project from its Compose files and env files, for the terminal and the editor.
 
 import { absolute, basename, dirname } from '../../files/path.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { assemble } from './assemble.ts';
 import { checkConsistency } from './consistency.ts';
 import { defaultFiles, type Read } from './default-files.ts';
@@ -12,7 +11,7 @@ import { enabledServices, profilesOf } from './profiles.ts';
 import { type EnvFile, ProjectVariables } from './project-variables.ts';
 import { checkReferences, removeDisabledDependencies, withDependencies } from './references.ts';
 import { type Problem, Reporter } from './reporter.ts';
-import { errorAt, ownValue, type Path, refusedByCompose, type Scope, tolerate } from './rules.ts';
+import { errorAt, ownValue, type Path } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Source } from './source.ts';
 import { refuseUnsupported } from './unsupported.ts';
@@ -38,13 +37,13 @@ interface Options {
   profiles: string[];
   /** Naming a service enables its profiles. */
   services: string[];
+  /** Also those of the active services that are not named, as `config` does. */
+  readsAllEnvFiles?: boolean;
   cwd: string;
   environment: Record<string, string>;
   read: Read;
   warn(problem: Problem): void;
 }
-
-export class NoComposeFile extends Error {}
 
 const validProjectName = /^[a-z\d][a-z\d_-]*$/;
 const invalidNameCharacters = /^[\W_]+|[^\w-]/g;
@@ -55,7 +54,6 @@ class Loader {
   private readonly options: Options;
   private readonly reporter: Reporter;
   private readonly variables: ProjectVariables;
-  private readonly warn: Scope['warn'];
 
   constructor(options: Options) {
     const reporter = new Reporter(options.warn);
@@ -63,9 +61,8 @@ class Loader {
     const environment = new Map(Object.entries(options.environment));
     this.options = options;
     this.reporter = reporter;
-    this.documents = new ComposeDocuments(files, reporter);
+    this.documents = new ComposeDocuments(files);
     this.variables = new ProjectVariables((name) => environment.get(name), files, reporter);
-    this.warn = (message: string, path: Path) => reporter.warn(message, path);
   }
 
   async load(): Promise<Project> {
@@ -82,7 +79,7 @@ class Loader {
     const firstFolder = absolute(dirname(this.options.files[0] ?? '.'), cwd);
     await this.addVariables(firstFolder);
     const files = await this.findFiles();
-    if (!files[0]) throw new NoComposeFile('no configuration file provided: not found');
+    if (!files[0]) throw new Error('no configuration file provided: not found');
     const folder = dirname(files[0]);
     if (envFiles.length === 0 && folder !== firstFolder) await this.addVariables(folder);
 
@@ -98,14 +95,13 @@ class Loader {
     const profiles = this.activeProfiles();
     const active = Object.keys(enabledServices(model.services, profiles));
     model.services = enabledServices(model.services, [...profiles, ...profilesOf(model.services, named)]);
-    normalize(model, folder, this.variables.at([]), this.warn);
+    normalize(model, folder, this.variables.at([]), (message, path) => this.reporter.warn(message, path));
+    checkConsistency(model, new Set(active), new Set(declared));
     checkReferences(model);
 
     const selected = withDependencies(model.services, named.length > 0 ? named : undefined);
-    checkConsistency({ model, selected, active, declared }, this.warn);
     if (named.length > 0) removeDisabledDependencies(model.services);
-    await this.addEnvFiles(model, selected, folder);
-    await this.checkOtherEnvFiles(model, active, folder);
+    await this.addEnvFiles(model, new Set(this.options.readsAllEnvFiles ? [...selected, ...active] : selected), folder);
     return { model, files, allFiles: [...this.documents.byFile.keys()], selected, declared };
   }
 
@@ -130,8 +126,8 @@ class Loader {
     if (!source) return basename(folder);
     this.reporter.sources = [source];
     const declared = String(this.variables.interpolateAll(ownValue(source.value, 'name'), ['name']));
-    if (!declared) tolerate({ path: ['name'], warn: this.warn }, 'of the project must not be empty');
-    return declared || basename(folder);
+    if (!declared) throw errorAt(['name'], 'project name must not be empty: set its variable, or remove this line');
+    return declared;
   }
 
   private projectName(sources: Source[], folder: string): string {
@@ -159,9 +155,9 @@ class Loader {
   }
 
   /** Replaces each `env_file` by its variables, which `environment` overrides. */
-  private async addEnvFiles({ services }: Model, selected: string[], folder: string): Promise<void> {
+  private async addEnvFiles({ services }: Model, keys: Set<string>, folder: string): Promise<void> {
     const uses: [Service, Path, EnvFile[]][] = [];
-    for (const key of selected) {
+    for (const key of keys) {
       const service = services[key]!;
       const path = ['services', key, 'env_file'];
       uses.push([service, path, await this.variables.readEnvFiles(service.env_file ?? [], folder, path)]);
@@ -171,17 +167,6 @@ class Loader {
       const fromFiles = this.variables.parseEnvFiles(envFiles, path, service.environment);
       service.environment = { ...Object.fromEntries(fromFiles), ...service.environment };
       delete service.env_file;
-    }
-  }
-
-  /** Compose also reads the env files of the active services that the command does not concern. */
-  private async checkOtherEnvFiles(model: Model, active: string[], folder: string): Promise<void> {
-    const others = active.filter((key) => model.services[key]?.env_file);
-    try {
-      await this.addEnvFiles(model, others, folder);
-    } catch (error) {
-      if (this.reporter.isTooLarge) throw error;
-      this.warn(refusedByCompose(`in an env file of another service: ${messageOf(error)}`), ['services']);
     }
   }
 }

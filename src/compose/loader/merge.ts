@@ -1,7 +1,7 @@
 // Applies a Compose file on top of the files before it. The merged model is changed in place, to keep time linear.
 
 import { valueOverhead } from './reporter.ts';
-import { mapValues, ownValue, type Path, replacedLists, type Scope, tolerate, Unsupported } from './rules.ts';
+import { errorAt, mapValues, ownValue, type Path, replacedLists, type Scope, Unsupported } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { entriesOf } from './yaml-values.ts';
 
@@ -106,6 +106,9 @@ export function merge(base: unknown, override: unknown, context: Context): unkno
     return base;
   }
   if (Array.isArray(base) && Array.isArray(override)) return mergeLists(base, override, context.path);
-  if (Array.isArray(base) || isMapping(base)) tolerate(context, 'cannot override a value of another type');
+  if (Array.isArray(base) || isMapping(base)) {
+    const hint = 'keep the type of the earlier value, or tag this one with !override';
+    throw errorAt(context.path, `cannot override ${context.path.join('.')}: ${hint}`);
+  }
   return override;
 }

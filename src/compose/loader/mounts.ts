@@ -11,12 +11,9 @@ import {
   type Rule,
   type Scope,
   text,
-  tolerate,
   Unsupported,
 } from './rules.ts';
 import { byteSize, flag, hostPath, number } from './value-rules.ts';
-
-export const isDriveLetter = (source: string): boolean => /^\p{L}$/u.test(source);
 
 const propagationMode = /^r?(private|shared|slave)$/;
 /** Only the first three have an effect here. */
@@ -50,20 +47,13 @@ function parseMount(value: string, scope: Scope): object {
   if (parts.length === 1) return { type: 'volume', target: value, volume: {} };
   if (parts.length > 3 && !windowsPath.test(value)) throw errorAt(path, `invalid spec: ${value}: too many colons`);
 
-  // A Windows path is refused later, unless an override replaces it.
-  const [source = '', target, optionText = ''] = windowsPath.test(value) ? parts.slice(0, 2) : parts;
-  if (isDriveLetter(source)) {
-    scope.warn(`${path.join('.')} mounts the volume "${source}", but Docker Compose reads a drive letter there`, path);
-  }
+  // Compose reads a single letter as a Windows drive. references.ts refuses it, unless an override replaces the mount.
+  const [first = '', target, optionText = ''] = windowsPath.test(value) ? parts.slice(0, 2) : parts;
+  const source = /^\p{L}$/u.test(first) ? `${first}:` : first;
   const isHostPath = /^[./~]/.test(source);
   const type = isHostPath ? 'bind' : 'volume';
   return { type, source, target, [type]: {}, ...parseMountOptions(optionText, scope) };
 }
-
-const selinuxLabel: Rule<string> = (value, scope) => {
-  if (value !== 'z' && value !== 'Z') tolerate(scope, 'must be z or Z');
-  return text(value, scope);
-};
 
 const mountFields = fields(
   {
@@ -75,7 +65,7 @@ const mountFields = fields(
       create_host_path: flag,
       propagation: limitedTo(text, 'rprivate', 'private'),
       // The node has no SELinux.
-      selinux: selinuxLabel,
+      selinux: oneOf(['z', 'Z'], "one of 'z', 'Z'"),
     }),
     volume: fields({ nocopy: flag }),
     tmpfs: fields({ size: byteSize, mode: number }),

@@ -4,7 +4,7 @@ import { parseEnvFile } from './env-file.ts';
 import type { ProjectFiles } from './files.ts';
 import { parseRawEnvFile } from './raw-env-file.ts';
 import { type Reporter, valueOverhead } from './reporter.ts';
-import { errorAt, fail, hasPlace, mapValues, ownValue, type Path, refusedByCompose, tolerate } from './rules.ts';
+import { errorAt, fail, mapValues, ownValue, type Path } from './rules.ts';
 import { isMapping, printScalar } from './scalars.ts';
 import type { Service } from './schema.ts';
 import { resolveHostPath } from './value-rules.ts';
@@ -67,7 +67,6 @@ export class ProjectVariables {
     return {
       get: (name) => this.get(name),
       countSize: (characters) => reporter.countSize(characters),
-      tolerate: (problem) => tolerate({ path, warn: (message) => reporter.warn(message, path) }, problem),
       onUnset: (name) => {
         const message = `The "${name}" variable is not set. Defaulting to a blank string.`;
         const isUnset = true;
@@ -82,17 +81,9 @@ export class ProjectVariables {
     for (const [name, value] of this.parseEnvFiles(files, at)) {
       if (this.get(name) === undefined) this.values.set(name, value);
     }
-    for (const file of files) if (conditionalWord.test(file.text)) this.checkSecondReading(file);
-  }
-
-  /** Compose reads the project's env files twice, so a variable that is set further down can make a line fail. */
-  private checkSecondReading({ file, text }: EnvFile): void {
-    const context = { ...this.at([]), onUnset() {}, warn() {} };
-    try {
-      parseEnvFile(file, text, context, new Map());
-    } catch (error) {
-      if (!hasPlace(error)) throw error;
-      this.reporter.warn(refusedByCompose(error.message), error.at);
+    // Compose reads these files twice, so a variable that is set further down can make a line fail.
+    for (const { file, text } of files) {
+      if (conditionalWord.test(text)) parseEnvFile(file, text, { ...this.at([]), onUnset() {} }, new Map());
     }
   }
 
@@ -102,7 +93,7 @@ export class ProjectVariables {
     for (const { path = '', required = true, format, ...origin } of references) {
       const file = resolveHostPath(path, origin.folder ?? folder);
       const variable = origin.variable ?? ((name: string) => this.get(name));
-      const text = await this.files.text(file);
+      const text = await this.files.envText(file);
       if (text === undefined && required) throw errorAt(at, `env file ${file} not found`);
       this.reporter.countSize(text?.length ?? 0);
       if (text) files.push({ file, text, isRaw: format === 'raw', variable });
@@ -117,7 +108,6 @@ export class ProjectVariables {
       const context = {
         ...this.at(at),
         get: (name: string) => variable(name) ?? (ownValue(environment, name) as string | null) ?? undefined,
-        warn: this.reporter.warn.bind(this.reporter),
       };
       const parse = isRaw ? parseRawEnvFile : parseEnvFile;
       parse(file, text, context, values);

@@ -2,18 +2,13 @@
 
 import { envLines } from '../../lib/encoding/env-lines.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
-import type { EnvFileContext } from './env-file.ts';
 import { valueOverhead } from './reporter.ts';
 import { errorIn } from './rules.ts';
 import { parseAssignment } from './short-syntax.ts';
+import type { Variables } from './variables.ts';
 
 /** Adds the file's variables to `values`. */
-export function parseRawEnvFile(
-  file: string,
-  text: string,
-  context: EnvFileContext,
-  values: Map<string, string>,
-): void {
+export function parseRawEnvFile(file: string, text: string, context: Variables, values: Map<string, string>): void {
   const lines = plainLines(text);
   for (const line of envLines(lines)) {
     const [name, written] = parseAssignment(line);

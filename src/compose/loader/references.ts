@@ -1,6 +1,5 @@
 // Follows and checks the references from a service to other services, networks, volumes, secrets and configs.
 
-import { isDriveLetter } from './mounts.ts';
 import { errorAt } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 
@@ -90,9 +89,11 @@ export function checkReferences(model: Model): void {
     for (const kind of resourceKinds) {
       const missing = resourcesOf(service)[kind].find((key) => !Object.hasOwn(model[kind], key));
       if (missing === undefined) continue;
-      const mayBePath = kind === 'volumes' && isDriveLetter(missing);
-      const hint = mayBePath ? ', or has a Windows path (use a relative one, such as ./data)' : '';
-      throw invalidService(name, `refers to undefined ${singular[kind]} ${missing}${hint}`, kind);
+      if (kind === 'volumes' && missing.endsWith(':')) {
+        const hint = 'use a relative one, such as ./data, or a volume name with at least two letters';
+        throw errorAt(['services', name, kind], `service "${name}" has a Windows path on drive ${missing} ${hint}`);
+      }
+      throw invalidService(name, `refers to undefined ${singular[kind]} ${missing}`, kind);
     }
   }
 }

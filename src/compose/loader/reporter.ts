@@ -64,14 +64,10 @@ export class Reporter {
     return Object.assign(error, { at: match?.place() });
   }
 
-  get isTooLarge(): boolean {
-    return this.expandedSize > maxExpandedSize;
-  }
-
   /** Counts characters towards the limit on the project's expanded size, and throws beyond it. */
   countSize(characters: number): void {
     this.expandedSize += characters;
-    if (!this.isTooLarge) return;
+    if (this.expandedSize <= maxExpandedSize) return;
     throw errorAt(
       [],
       `the project is too large: over ${maxExpandedSize} characters with its aliases, variables, ports and env files expanded`,

@@ -1,15 +1,18 @@
 // The supported keys of the top-level networks, volumes, secrets and configs.
 
 import { labels } from './assignments.ts';
-import { errorAt, fields, limitedTo, ownValue, type Rule, table, text, tolerate } from './rules.ts';
+import { errorAt, fields, limitedTo, ownValue, type Rule, table, text } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { flag, hostPath } from './value-rules.ts';
 
-/** A top-level mapping of services or resources. */
+/** A top-level mapping of services or resources. Only a network may have any name. */
 export function named<T>(rule: Rule<T>): Rule<Record<string, T>> {
   return table((value, scope) => {
-    const isValidName = /^[\w.-]+$/.test(String(scope.path.at(-1)));
-    if (!isValidName) tolerate(scope, 'is not allowed as a name: use letters, digits, ".", "_" and "-"');
+    const [kind, name] = scope.path;
+    if (kind !== 'networks' && !/^[\w.-]+$/.test(String(name))) {
+      const problem = `${kind} additional properties '${name}' not allowed`;
+      throw errorAt(scope.path, `${problem}: use only letters, digits, ".", "_" and "-" in a name`);
+    }
     return rule(value, scope);
   });
 }

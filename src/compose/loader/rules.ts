@@ -1,7 +1,7 @@
 // The building blocks of the schema. A rule checks a value and returns it in the long syntax.
 
 import { closest } from '../../kubectl/advice/finding.ts';
-import { isMapping, printScalar, Timestamp } from './scalars.ts';
+import { isMapping, printScalar } from './scalars.ts';
 
 export type Path = (string | number)[];
 
@@ -35,11 +35,6 @@ export function errorIn(at: Place, message: string): Error {
   return Object.assign(new Error(message), { at });
 }
 
-/** Whether it is an error from `errorIn`, or one to which a place was added. */
-export function hasPlace(error: unknown): error is Error & { at: Place } {
-  return error instanceof Error && 'at' in error && error.at !== undefined;
-}
-
 export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
   const subject = path.join('.') || 'the top level';
   throw errorAt(path, `${subject} ${problem}`);
@@ -56,13 +51,6 @@ export class Unsupported extends Error {
     super(`${path.join('.')} ${problem}`);
     this.path = path;
   }
-}
-
-/** The warning for harmless input that an earlier release accepted. */
-export const refusedByCompose = (problem: string): string => `${problem}. Docker Compose refuses this`;
-
-export function tolerate({ path, warn }: Pick<Scope, 'path' | 'warn'>, problem: string): void {
-  warn(refusedByCompose(`${path.join('.')} ${problem}`), path);
 }
 
 /** A key may have any name, even "constructor". */
@@ -91,8 +79,7 @@ export const scalar: Rule<string> = (value, scope) => {
 export const text: Rule<string> = (value, scope) => {
   if (typeof value === 'string') return value;
   scalar(value, scope);
-  tolerate(scope, 'must be a string: put it in quotes');
-  return value instanceof Timestamp ? value.source : String(value);
+  return fail(scope, 'must be a string: put it in quotes');
 };
 
 export const textOrInteger: Rule<string> = (value, scope) =>

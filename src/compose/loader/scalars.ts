@@ -5,14 +5,12 @@ import { formatFloat } from '../../lib/go-template/format.ts';
 import { isObject } from '../../lib/is-object.ts';
 
 export class Timestamp {
-  readonly source: string;
   private readonly date: string;
   private readonly time: string;
   /** Such as +02:00, or Z. */
   private readonly zone: string;
 
-  constructor(source: string, date: string, time: string, zone: string) {
-    this.source = source;
+  constructor(date: string, time: string, zone: string) {
     this.date = date;
     this.time = time;
     this.zone = zone;
@@ -66,7 +64,7 @@ function parseTimestamp(text: string): Timestamp | undefined {
 
   const decimals = `.${fraction.slice(0, nanosecondDigits)}`.replace(/\.?0*$/, '');
   const isUtc = zone === undefined || zone.endsWith('00:00');
-  return new Timestamp(text, date, time + decimals, isUtc ? 'Z' : zone);
+  return new Timestamp(date, time + decimals, isUtc ? 'Z' : zone);
 }
 
 /** The lengths keep BigInt from reading numbers far beyond 64 bits. */

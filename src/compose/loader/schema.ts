@@ -27,7 +27,6 @@ import {
   text,
   textOrInteger,
   texts,
-  tolerate,
   Unsupported,
 } from './rules.ts';
 import { isMapping } from './scalars.ts';
@@ -108,7 +107,7 @@ const extraHosts: Rule<string[]> = (value, scope) => {
   }
   const lines = texts(value, scope);
   if (lines.some((line) => !/[:=]/.test(line))) fail(scope, 'has an invalid additional host, missing IP');
-  if (new Set(lines).size < lines.length) tolerate(scope, 'has equal items');
+  if (new Set(lines).size < lines.length) fail(scope, 'has equal items: remove the repeated line');
   return lines;
 };
 
@@ -124,8 +123,7 @@ const dependencyFields = fields({
 const dependency: typeof dependencyFields = (value, scope) => {
   const given = dependencyFields(value, scope);
   if (given.condition || ownValue(scope.base, 'condition')) return given;
-  tolerate(scope, "is missing property 'condition'");
-  return { ...given, condition: 'service_started' };
+  return fail(scope, "missing property 'condition': add condition: service_started");
 };
 
 const healthTest: Rule<string[]> = (value, scope) => {
@@ -201,7 +199,9 @@ const logging = fields({
 
 const containerName: Rule<string> = (value, scope) => {
   const name = text(value, scope);
-  if (!/[a-z\d][\w.-]/i.test(name)) tolerate(scope, 'must have at least two letters or digits');
+  if (!/[a-z\d][\w.-]/i.test(name)) {
+    fail(scope, `'${name}' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+': use at least two letters or digits`);
+  }
   return name;
 };
 
@@ -268,8 +268,8 @@ export const service = fields({
 });
 
 const obsoleteVersion: Rule<void> = (value, scope) => {
+  if (typeof value !== 'string') fail(scope, 'must be a string: remove this obsolete line');
   scope.warn('the attribute `version` is obsolete, it will be ignored', scope.path);
-  if (typeof value !== 'string') tolerate(scope, 'must be a string');
 };
 
 export const composeFile = fields({

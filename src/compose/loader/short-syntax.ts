@@ -1,7 +1,7 @@
 // Parses the strings that stand for assignments, ports and commands.
 
 import { maxPort } from '../../lib/integer-limits.ts';
-import { errorAt, fail, type Path, type Scope, tolerate } from './rules.ts';
+import { errorAt, fail, type Path, type Scope } from './rules.ts';
 
 /** NAME=VALUE, or a bare NAME, whose value is null. */
 export function parseAssignment(item: string): [string, string | null] {
@@ -35,7 +35,9 @@ export function parsePorts(value: string, scope: Scope): object[] {
     throw errorAt(scope.path, `invalid ranges specified for container and host Ports: ${container} and ${host}`);
   }
   const protocol = protocolName?.toLowerCase() || 'tcp';
-  if (!['tcp', 'udp', 'sctp'].includes(protocol)) tolerate(scope, `has an invalid proto: ${protocol}`);
+  if (!['tcp', 'udp', 'sctp'].includes(protocol)) {
+    throw errorAt(scope.path, `invalid proto: ${protocol}: remove it, or write /tcp`);
+  }
   scope.countSize(targets.count * (portSize + ip.length + protocol.length));
 
   const ports = Array.from({ length: targets.count }, (_, index) => {
@@ -62,8 +64,8 @@ interface Words {
 const shellOperators = ';&|<>';
 const commandEscapes: Record<string, string> = { n: '\n', t: '\t' };
 
-/** With `knowsSubstitutions`, `...` and $(...) are kept whole, though nothing runs them. */
-function scanWords(line: string, knowsSubstitutions: boolean): Words {
+/** `...` and $(...) are kept whole, though nothing runs them. */
+function scanWords(line: string): Words {
   const words: string[] = [];
   let word: string[] | undefined;
   /** The character that ends the open quote or substitution. */
@@ -96,9 +98,9 @@ function scanWords(line: string, knowsSubstitutions: boolean): Words {
       if (!isDescriptor) endWord();
       return { words, operator: character };
     } else {
-      if (knowsSubstitutions && character === '`') closer = character;
-      else if (knowsSubstitutions && character === '(' && word?.at(-1) === '$') closer = ')';
-      else if (knowsSubstitutions && '()'.includes(character)) return { words, unclosed: character };
+      if (character === '`') closer = character;
+      else if (character === '(' && word?.at(-1) === '$') closer = ')';
+      else if ('()'.includes(character)) return { words, unclosed: character };
       append(character);
     }
   }
@@ -108,10 +110,11 @@ function scanWords(line: string, knowsSubstitutions: boolean): Words {
 
 /** No shell runs a command, and Compose drops everything from its first operator on. */
 export function splitCommand(line: string, scope: Pick<Scope, 'path' | 'warn'>): string[] {
-  const strict = scanWords(line, true);
-  const { words, operator, unclosed } = strict.unclosed ? scanWords(line, false) : strict;
-  if (unclosed) fail(scope, 'has an unclosed quote: invalid command line string');
-  if (strict.unclosed) tolerate(scope, `needs quotes around "${strict.unclosed}": invalid command line string`);
+  const { words, operator, unclosed } = scanWords(line);
+  if (unclosed) {
+    const hint = '()'.includes(unclosed) ? `put "${unclosed}" in quotes` : `it has an unmatched ${unclosed}`;
+    fail(scope, `is an invalid command line string: ${hint}`);
+  }
   if (operator) {
     scope.warn(`${scope.path.join('.')} ends at "${operator}", as no shell runs it. Use sh -c "..."`, scope.path);
   }

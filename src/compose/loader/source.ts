@@ -3,7 +3,7 @@
 import { LineCounter } from 'yaml';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { findPastedCharacter, findPastingError, type Hint } from './pasted-text.ts';
-import { errorIn, type Path, type Place, refusedByCompose } from './rules.ts';
+import { errorIn, type Path, type Place } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { type Entry, entriesOf, type Listener, ValueBuilder } from './yaml-values.ts';
 
@@ -33,7 +33,7 @@ function lineFinder(text: string): (offset: number) => number {
 }
 
 /** Throws at the first syntax error. */
-export function sourcesOf(file: string, text: string, warn: (message: string, at: Place) => void): Source[] {
+export function sourcesOf(file: string, text: string): Source[] {
   const documents = parseAllDocuments(text, untypedScalars);
   const lineAt = lineFinder(text);
   const placeAt = (offset: number) => ({ file, line: lineAt(offset) });
@@ -43,7 +43,6 @@ export function sourcesOf(file: string, text: string, warn: (message: string, at
     fail(message, offset) {
       throw errorIn(placeAt(offset), `yaml: ${message}${hintText(findPastingError(text, offset))}`);
     },
-    tolerate: (problem, offset) => warn(refusedByCompose(problem), placeAt(offset)),
   };
 
   function sourceOf(root: Entry): Source {
@@ -72,11 +71,10 @@ export function sourcesOf(file: string, text: string, warn: (message: string, at
     throw errorIn(placeAt(error.pos[0]), `yaml: ${error.message}`);
   }
 
-  return documents.flatMap(({ contents, range }) => {
+  return documents.map(({ contents, range }) => {
     const [start = 0, end = 0] = range ?? [];
     const root = new ValueBuilder(listener).build(contents);
-    if (root.value !== null) return sourceOf({ ...root, start, end });
-    listener.tolerate('the document after --- is empty, but the top-level object must be a mapping', start);
-    return [];
+    if (root.value === null) throw errorIn(placeAt(start), 'top-level object must be a mapping: remove this ---');
+    return sourceOf({ ...root, start, end });
   });
 }

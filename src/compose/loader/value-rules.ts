@@ -2,7 +2,7 @@
 
 import { formatDuration, parseDuration } from '../../api/time.ts';
 import { absolute, home } from '../../files/path.ts';
-import { fail, type Rule, scalar, text, tolerate } from './rules.ts';
+import { fail, type Rule, scalar, text } from './rules.ts';
 import { decimalNumber } from './scalars.ts';
 
 export const number: Rule<number> = (value, scope) => {
@@ -67,6 +67,6 @@ export const duration: Rule<string> = (value, scope) => {
   if (milliseconds === undefined || Math.abs(milliseconds) > maxMilliseconds) {
     fail(scope, 'must be a duration, such as 30s or 1m30s');
   }
-  if (typeof value !== 'string') tolerate(scope, 'must be a string, such as 0s');
+  if (typeof value !== 'string') fail(scope, 'must be a string, such as 0s');
   return formatDuration(milliseconds);
 };

@@ -4,8 +4,6 @@ export interface Variables {
   get(name: string): string | undefined;
   /** Called for a variable that has neither a value nor a default. */
   onUnset(name: string): void;
-  /** Called for what Compose refuses, but is harmless. */
-  tolerate(problem: string): void;
   /** Counts characters towards the limit on the project's expanded size. */
   countSize(characters: number): void;
 }
@@ -30,25 +28,20 @@ class FormatError extends InterpolationError {
   }
 }
 
-interface Context extends Variables {
-  /** Whether the character after each "{" is overlooked when braces are counted, as it is in Compose. */
-  overlooks: boolean;
-}
-
 /** The index of the brace that ends the word at `start`. If braces do not balance, it is the last one of the line. */
-function closingBrace(text: string, start: number, variables: Context): number {
+function closingBrace(text: string, start: number): number {
   let depth = 1;
   let last: number | undefined;
+  // Compose overlooks the character after each "{".
   let isOverlooked = false;
   for (let index = start; index < text.length; index++) {
     const character = text[index];
-    if (character === '\n' && last !== undefined) break;
-    if (character === '\n') variables.tolerate('has a line break inside the braces of a variable');
+    if (character === '\n') break;
     if (character === '}') last = index;
     if (character === '}' && !isOverlooked && --depth === 0) break;
     const opens: boolean = character === '{' && !isOverlooked;
     if (opens) depth++;
-    isOverlooked = opens && variables.overlooks;
+    isOverlooked = opens;
   }
   if (last === undefined) throw new FormatError();
   return last;
@@ -75,7 +68,7 @@ function expand(name: string, operator: string, word: () => string, variables: V
   return '';
 }
 
-function substitute(text: string, variables: Context, nesting = 0): string {
+export function interpolate(text: string, variables: Variables, nesting = 0): string {
   if (nesting > maxNesting) throw new InterpolationError(`variables are nested more than ${maxNesting} deep`);
   const parts: string[] = [];
   let position = 0;
@@ -92,20 +85,8 @@ function substitute(text: string, variables: Context, nesting = 0): string {
 
     const { bare, name = bare, operator = '' } = match.groups ?? {};
     if (!name) throw new FormatError();
-    const word = operator && text.slice(position, closingBrace(text, position, variables));
+    const word = operator && text.slice(position, closingBrace(text, position));
     if (operator) position += word.length + 1;
-    parts.push(expand(name, operator, () => substitute(word, variables, nesting + 1), variables));
-  }
-}
-
-export function interpolate(text: string, variables: Variables): string {
-  if (!text.includes('$')) return text;
-  try {
-    return substitute(text, { ...variables, overlooks: true });
-  } catch (error) {
-    if (!(error instanceof FormatError)) throw error;
-    const value = substitute(text, { ...variables, overlooks: false });
-    variables.tolerate('has "{}" or "{{" inside the braces of a variable');
-    return value;
+    parts.push(expand(name, operator, () => interpolate(word, variables, nesting + 1), variables));
   }
 }

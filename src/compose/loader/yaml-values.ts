@@ -21,8 +21,6 @@ type Tagged = Pick<Entry, 'value' | 'tag'>;
 export interface Listener {
   lineAt(offset: number): number;
   fail(message: string, offset: number): never;
-  /** Called for what Compose refuses, but is harmless. */
-  tolerate(problem: string, offset: number): void;
 }
 
 const entriesByCollection = new WeakMap<object, Map<string | number, Entry>>();
@@ -82,7 +80,9 @@ export class ValueBuilder {
     if (!typedTags.includes(type)) return text;
 
     const value = resolvePlain(text);
-    if (typeof value === 'string') this.listener.tolerate(`cannot decode "${text}" as a !!${type}`, startOf(node));
+    if (typeof value === 'string') {
+      this.listener.fail(`cannot construct !!str \`${text}\` as a !!${type}: remove the tag`, startOf(node));
+    }
     return type === 'float' && typeof value === 'bigint' ? Number(value) : value;
   }
 
@@ -114,7 +114,8 @@ export class ValueBuilder {
     const name = printScalar(value);
     if (name.length > maxKeyLength) this.listener.fail(`a key has over ${maxKeyLength} characters`, startOf(key));
     if (typeof value !== 'string') {
-      this.listener.tolerate(`non-string key in ${this.path.join('.') || 'the top level'}: ${name}`, startOf(key));
+      const where = this.path.length > 0 ? `in ${this.path.join('.')}` : 'at top level';
+      this.listener.fail(`non-string key ${where}: ${name}: put it in quotes`, startOf(key));
     }
     return name;
   }
@@ -137,7 +138,7 @@ export class ValueBuilder {
     for (const { key, value } of items) {
       const start = startOf(key);
       if (isMergeKey(key)) {
-        if (hasMergeKey) this.listener.tolerate('mapping key "<<" already defined: use <<: [*a, *b]', start);
+        if (hasMergeKey) this.listener.fail('mapping key "<<" already defined: use <<: [*a, *b]', start);
         hasMergeKey = true;
         for (const [name, entry] of this.mergedEntries(this.build(value).value, start)) entries.set(name, entry);
         continue;

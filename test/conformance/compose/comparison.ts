@@ -3,8 +3,7 @@
 import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import type { Result } from '../../../src/helm/testing/terminal.ts';
 import type { GeneratedProject } from './generator/project.ts';
-import { type Difference, knownAs, knownRefusal, mayBeReplaced } from './known-differences.ts';
-import { namesCauseOf, withoutIndexes } from './refusals.ts';
+import { type Difference, knownAs, knownRefusal } from './known-differences.ts';
 import type { Results } from './run-both.ts';
 
 export interface Verdict {
@@ -52,10 +51,13 @@ function* differences(
   if (!isSameScalar(ours, real)) yield { path, ours, real, ourSiblings };
 }
 
+/** An item has another index after a merge than in its file. */
+const withoutIndexes = (text: string) => text.replace(/\.\d+(?=[. :]|$)/gm, '');
+
 /** Whether a warning says that this very key, or one that contains it, is treated differently here. */
 function isWarnedAbout({ path }: Difference, warnings: string[]): boolean {
   const keys = path.map((_, index) => withoutIndexes(path.slice(0, index + 1).join('.')));
-  const announcements = warnings.filter((line) => /Docker Compose (?!refuses)/.test(line));
+  const announcements = warnings.filter((line) => line.includes('Docker Compose'));
   return announcements.some((line) => keys.some((key) => withoutIndexes(line).includes(`: ${key} `)));
 }
 
@@ -65,8 +67,6 @@ function compareOutput(project: GeneratedProject, results: Results): Verdict {
   const silent = all.filter((difference) => !isWarnedAbout(difference, warnings));
   const unlisted = silent.filter((difference) => !knownAs({ ...difference, warnings, project }));
   const violations = unlisted.map(({ path, ours, real }) => `${path.join('.')}: ${show(ours)}, real ${show(real)}`);
-  const falseWarnings = warnings.filter((line) => line.endsWith('refuses this') && !mayBeReplaced(line, project));
-  violations.push(...falseWarnings.map((line) => `the real one accepts it: ${line.replace('WARN', '')}`));
   if (all.length === 0) return { outcome: 'same', violations };
   return { outcome: silent.length === 0 ? 'warned' : 'listed', violations };
 }
@@ -81,7 +81,9 @@ function compareErrors({ slip }: GeneratedProject, { ours, real }: Results): str
     const namesSlip = (line: string) => slip.cause?.test(line) && place.test(line);
     return ours.stderr.split('\n').some(namesSlip) ? [] : [`${slip.name} in line ${slip.line} is not named: ${error}`];
   }
-  return /^\S+:\d+: |^invalid project name|^no such service/.test(error) ? [] : [`the error has no line: ${error}`];
+  return /^\S+:\d+: |^invalid project name|^no such service|is already in use/.test(error)
+    ? []
+    : [`the error has no line: ${error}`];
 }
 
 export function judge(project: GeneratedProject, results: Results): Verdict {
@@ -94,6 +96,7 @@ export function judge(project: GeneratedProject, results: Results): Verdict {
     const violations = knownRefusal(errorOf(ours), project) ? [] : [`only we refuse it: ${errorOf(ours)}`];
     return { outcome: 'only ours refuses', violations };
   }
-  const violations = namesCauseOf(real.stderr, ours.stderr) ? [] : [`no warning names the cause of: ${real.stderr}`];
+  const isPredicted = /spells a target in two ways/.test(ours.stderr);
+  const violations = isPredicted ? [] : [`only the real one refuses it: ${real.stderr}`];
   return { outcome: 'only real refuses', violations };
 }

@@ -39,7 +39,7 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
   // `config` prints only the volumes that are in use.
   'a volume is used by a mount that we warn about'({ path, ours, real, warnings }) {
     const isInOneOutput = path[0] === 'volumes' && path.length <= 2 && (ours === undefined || real === undefined);
-    return isInOneOutput && warnings.some((line) => /reads a drive letter|spells a target in two ways/.test(line));
+    return isInOneOutput && warnings.some((line) => line.includes('spells a target in two ways'));
   },
 
   'an absolute host path is printed without "..", "//" and a final "/"': ({ path, ours, real }) =>
@@ -83,16 +83,18 @@ export function knownAs(difference: Case): string | undefined {
 }
 
 /** Whether the real program may never see the value that our message is about. */
-export function mayBeReplaced(message: string, { hasOverrides }: GeneratedProject): boolean {
+function mayBeReplaced(message: string, { hasOverrides }: GeneratedProject): boolean {
   return hasOverrides || /\.(volumes|ports)\.\d+[. ]/.test(message);
 }
 
 const checkedAfterMerge = [
-  /must be a (duration|boolean|whole number)/,
+  /must be a (duration|boolean|size|whole number)/,
   /\.extra_hosts must be a list|\.(environment|args|labels) must be a mapping/,
   /\.(volumes|ports)\.\d+\.\S+ must be/,
   /needs a (source|type)/,
-  /has an unclosed quote/,
+  /is an invalid command line string/,
+  // A date passes the schema.
+  /\.(image|hostname) must be a string/,
   /must start with CMD/,
   /is an unsupported value/,
   /\.(environment|args|labels)\.\S+ must be a string/,
@@ -102,7 +104,7 @@ const knownRefusals: Record<string, (error: string, project: GeneratedProject) =
   'an unsupported key or value': (error) => error.includes('not supported here'),
   // Real Compose leaves these to `up`, which then fails.
   'an unknown restart policy': (error) => /\.restart must be no, always/.test(error),
-  'a Windows path': (error) => error.includes('or has a Windows path'),
+  'a Windows path': (error) => error.includes('has a Windows path'),
   'a variable without a name': (error) => error.includes('a value has no name'),
   // Real Compose drops the fraction.
   'retries that are not a whole number': (error) => error.includes('retries must be a whole number'),
