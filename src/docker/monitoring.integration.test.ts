@@ -105,7 +105,7 @@ skipIf(noImage).describe('docker', { timeout: 180_000 }, () => {
     const forks = "docker run --pids-limit 4 busybox sh -c 'for i in 1 2 3 4; do sleep 9 & done'";
     expect(await failure(forks)).toContain("can't fork");
     await ok('docker run --pids-limit 100000 -c 2 busybox true && docker run -c 262144 busybox true');
-    expect((await cluster.sh('docker run -m 5m busybox true')).stderr).toContain('WARNING: Docker refuses');
+    expect((await cluster.sh('docker run -m 5m busybox true')).stderr).toContain('Minimum memory limit allowed is 6MB');
   });
 
   test('an init reaps zombies and forwards signals', async () => {

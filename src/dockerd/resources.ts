@@ -22,7 +22,11 @@ const weights = { min: 1, default: 100, max: 10_000 };
 
 export function validateResources(options: ResourceOptions): void {
   const { memory = 0, memorySwap = 0, cpus = 0, cpuQuota = 0, cpuPeriod = 0, cpuShares = 0, cpusetCpus } = options;
-  if (memory < 0) throw new Error('Minimum memory limit allowed is 6MB');
+  if (memory !== 0 && memory < minMemoryBytes) {
+    throw new Error(
+      'Minimum memory limit allowed is 6MB: a number without a unit is in bytes, so write 64m for 64 MiB',
+    );
+  }
   if (memorySwap > 0 && memory === 0) {
     throw new Error('You should always set the Memory limit when using Memoryswap limit, see usage');
   }
@@ -47,10 +51,9 @@ export function validateResources(options: ResourceOptions): void {
   }
 }
 
-/** Limits that are accepted, although Docker would refuse them or they have no effect. */
+/** Limits that have no effect here. */
 export function resourceWarnings({ memory = 0, memorySwap = 0, cpus = 0 }: ResourceOptions): string[] {
   const warnings: string[] = [];
-  if (memory > 0 && memory < minMemoryBytes) warnings.push('Docker refuses a memory limit below 6MB.');
   if (memorySwap !== 0 && memorySwap !== memory) warnings.push('The node has no swap. Memory limited without swap.');
   if (cpus > nodeCpus) warnings.push(`The node has one CPU, so a limit of ${cpus} CPUs has no effect.`);
   return warnings;

@@ -10,8 +10,6 @@ test('values are literal, a bare name comes from the shell, and the last value w
 });
 
 test.each([
-  ['export B=1', "Docker refuses this file: variable 'export B' contains whitespaces"],
-  ['B = 1', "variable 'B ' contains whitespaces"],
   ['B\u00a0=1', 'no-break space'],
   ['B=1\rC=2', 'carriage return'],
   ['\ufeffB=1', 'byte order mark'],
@@ -21,29 +19,14 @@ test.each([
   expect(warnings).toContain(warning);
 });
 
-test('UTF-16 is read, with a warning', async () => {
-  expect(await envFromFiles({ file: Buffer.from('\ufeffA=é\r\n', 'utf16le') })).toEqual({
-    env: ['A=é'],
-    warnings: 'WARNING: file: Docker refuses this file: save it as UTF-8, not utf-16le\n',
-  });
-});
-
-test('a line without a name is skipped, with a warning', async () => {
-  expect(await envFromFiles({ file: '== database ==\nA=1' })).toEqual({
-    env: ['A=1'],
-    warnings: "WARNING: file: Docker refuses this file: no variable name on line '== database =='\n",
-  });
-});
-
-test("a line above Docker's limit is read, with a warning", async () => {
-  const lines = [`A=${'x'.repeat(65_533)}`, `B=${'é'.repeat(32_767)}`];
-  expect(await envFromFiles({ file: lines.join('\n') })).toEqual({
-    env: lines,
-    warnings: 'WARNING: file: Docker refuses this file: line 2 is longer than 65535 bytes\n',
-  });
-});
-
-test('a file above 2 MiB is refused', async () => {
-  const { error } = await envFromFiles({ file: 'A=1\n'.repeat(600_000) });
-  expect(error).toBe('invalid env file (file): the file is larger than 2 MiB');
+test.each([
+  ['export B=1', "variable 'export B' contains whitespaces: write NAME=value"],
+  ['B = 1', "variable 'B ' contains whitespaces"],
+  ['== database ==', "no variable name on line '== database ==': start a comment with #"],
+  [Buffer.from('\ufeffA=é\r\n', 'utf16le'), 'invalid utf8 bytes at line 1: save the file as UTF-8'],
+  [Buffer.from('A=a\nB=é', 'latin1'), 'invalid utf8 bytes at line 2'],
+  [`A=${'x'.repeat(65_533)}\nB=${'é'.repeat(32_767)}`, 'bufio.Scanner: token too long: shorten line 2'],
+  ['A=1\n'.repeat(600_000), 'the file is larger than 2 MiB'],
+])('an invalid file is refused (%#)', async (file, problem) => {
+  expect((await envFromFiles({ file })).error).toContain(`invalid env file (file): ${problem}`);
 });

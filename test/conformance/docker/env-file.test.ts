@@ -18,16 +18,8 @@ import { seedsOf } from './generated/seeds.ts';
 
 const client = condaProgram('docker', 'docker-cli', '29.5.2');
 
-/** The client's errors, and the warning that corresponds to each here. */
-const causes: [real: RegExp, ours: RegExp][] = [
-  [/contains whitespaces/, /contains whitespaces|carriage return/],
-  [/no variable name/, /no variable name/],
-  [/invalid utf8/, /UTF-8/],
-  [/token too long/, /longer than 65535 bytes/],
-];
-
-/** Warnings about what Docker would put into a name or a value. docs/docker/build-reference.md lists them. */
-const knownDifferences = /carriage return|byte order mark/;
+/** The client's errors, without the details that follow them. */
+const causes = /contains whitespaces|no variable name|invalid utf8 bytes|token too long/;
 
 skipIf(client.missing).describe('docker run --env-file', () => {
   let directory = '';
@@ -61,13 +53,12 @@ skipIf(client.missing).describe('docker run --env-file', () => {
     const files = generateEnvFiles(seededRandom(seed));
     const real = await runClient(files);
     const ours = await envFromFiles(files, exported);
-    expect(ours.error).toBeUndefined();
     if (real.error) {
-      const [, cause] = causes.find(([pattern]) => pattern.test(real.error ?? '')) ?? [];
-      expect(ours.warnings).toMatch(cause ?? real.error);
-    } else if (!knownDifferences.test(ours.warnings)) {
+      expect(ours.error).toMatch(causes);
+      expect(real.error).toMatch(causes);
+    } else if (!ours.warnings.includes('byte order mark')) {
+      expect(ours.error).toBeUndefined();
       expect(new Map(ours.env?.map(splitAssignment))).toEqual(new Map(real.env?.map(splitAssignment)));
-      expect(ours.warnings).not.toContain('Docker refuses');
     }
   });
 });
