@@ -62,6 +62,7 @@ COPY start.sh /tmp
 USER ann
 CMD ["./start.sh"]`,
     );
+    await ok('chmod +x app/start.sh');
     const build = 'docker build -t app --build-arg WHO=world app 2>&1';
     await ok(build);
     expect(await ok('docker run --rm app')).toBe(
@@ -70,6 +71,27 @@ CMD ["./start.sh"]`,
     const id = await ok('docker images -q app');
     expect((await ok(build)).match(/CACHED/g)).toHaveLength(7);
     expect(await ok('docker images -q app')).toBe(id);
+  });
+
+  test('a script without the execute bit fails, with a hint that `why` gives too', async () => {
+    const correction = /chmod \+x.*COPY --chmod=755/s;
+    cluster.files.set('plain/hello.sh', '#!/bin/sh\necho hello\n');
+    const dockerfile = (last: string) => `FROM busybox\nCOPY hello.sh /\n${last}`;
+    const build = 'docker build -t plain -f - plain';
+    for (const step of ['RUN /hello.sh', 'RUN ["/hello.sh"]']) {
+      expect(await failure(build, dockerfile(step))).toMatch(/Permission denied.*chmod \+x.*COPY --chmod=755/is);
+      expect(await ok('why')).toMatch(correction);
+    }
+
+    await ok(build, dockerfile('CMD ["/hello.sh"]'));
+    for (const flag of ['', '-d']) {
+      const { code, stderr } = await cluster.sh(`docker run ${flag} plain`);
+      expect({ code, stderr }).toEqual({ code: 126, stderr: expect.stringMatching(correction) });
+      expect(await ok('why')).toMatch(correction);
+    }
+
+    await ok(`chmod +x plain/hello.sh; ${build}`, dockerfile('CMD ["/hello.sh"]'));
+    expect(await ok('docker run --rm plain; docker container prune -f >/dev/null')).toBe('hello\n');
   });
 
   test('COPY keeps modes, symbolic links and empty directories', async () => {

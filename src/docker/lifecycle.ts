@@ -3,6 +3,7 @@
 import { fullName } from '../cri/image-reference.ts';
 import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
 import { resourceWarnings } from '../dockerd/resources.ts';
+import { addStartHint } from '../image-builder/hints.ts';
 import { relayAttached } from './attach.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonClient, DaemonError, getImage } from './client.ts';
@@ -52,7 +53,7 @@ async function launch<T>(context: Context, container: ContainerRecord, start: ()
     }
   }
   await serveBindMounts(context, container);
-  const result = await start();
+  const result = await start().catch(addStartHint);
   forwardPorts(context, container);
   return result;
 }

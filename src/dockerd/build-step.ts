@@ -4,7 +4,7 @@ import type { PackageAccess } from '../cri/v86/containers/package-access.ts';
 import type { DockerdContainers } from '../dockerd/containers.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
-import { noInternet } from '../image-builder/hints.ts';
+import { addStartHint, noInternet, notExecutable } from '../image-builder/hints.ts';
 import type { RunStep } from '../image-builder/host.ts';
 import {
   type Entry,
@@ -30,6 +30,8 @@ interface StepHost {
 const memoryMiB = 384;
 /** npm prints nothing until it is done, which can take minutes. */
 const progressIntervalMs = 20_000;
+/** A shell's exit code. */
+const cannotExecute = 126;
 /** The runtime creates these mount points. */
 const runtimePaths = ['proc', 'sys', 'dev', 'etc/hosts', 'etc/hostname', 'etc/resolv.conf'];
 
@@ -99,7 +101,7 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
   packages.buildSteps++;
   try {
     const attach = true;
-    const process = await containers.start(container, attach);
+    const process = await containers.start(container, attach).catch(addStartHint);
     unsubscribe = onAbort(signal, () => process.kill());
     await Promise.all([output.relay(process.stdout), output.relay(process.stderr)]);
     signal.throwIfAborted();
@@ -111,6 +113,8 @@ export async function runStep(host: StepHost, step: RunStep): Promise<Entry[]> {
     const causes = [`process ${quoted} did not complete successfully: exit code: ${status.exitCode}`];
     if (status.reason === 'OOMKilled') {
       causes.push(`A step may use ${memoryMiB} MiB of memory, including the files that it writes.`);
+    } else if (status.exitCode === cannotExecute) {
+      causes.push(notExecutable);
     } else if (output.hints.size > 0) {
       causes.push(...output.hints);
     } else if (await containers.egress.wasAttempted(status.id)) {

@@ -5,14 +5,14 @@ import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
 import { messageOf } from '../lib/errors.ts';
+import { splittingHint } from './advice.ts';
 import { declareArgs, platform, predefinedArgs } from './arguments.ts';
-import { type Dockerfile, findStage, parseDockerfile, parseTrigger, type Stage } from './dockerfile.ts';
+import { type Dockerfile, findStage, labelOf, parseDockerfile, parseTrigger, type Stage } from './dockerfile.ts';
 import { expand, type Scope } from './expand.ts';
 import type { BuildHost, BuildImages, RunStep, SolveOptions } from './host.ts';
 import { flagValues, type Instruction } from './instruction.ts';
 import { ExpansionBudget } from './limits.ts';
-import { modeWarnings } from './mode-warnings.ts';
-import { DockerfileError, refusedByDocker, type Warn } from './problems.ts';
+import { DockerfileError, withHint } from './problems.ts';
 import { StageBuilder } from './stage.ts';
 
 const scratch: OciImage = {
@@ -37,10 +37,7 @@ export class Build {
   readonly args: { given: Map<string, string>; globals: Map<string, string> };
   private readonly host: BuildHost;
   private readonly globalScope: Scope & { variables: Map<string, string> };
-  /** Undefined while a stage is being built. */
-  private readonly stages = new Map<Stage, StageBuilder | undefined>();
-  /** The contents of the files that were copied or mounted with their own mode. */
-  private readonly used = new Set<Entry['data']>();
+  private readonly stages = new Map<Stage, StageBuilder>();
   /** The line of the instruction that is being applied. */
   private line = 0;
   private step = { number: 0, startedAt: 0 };
@@ -58,20 +55,16 @@ export class Build {
 
   /** Resolves with the image, which is neither stored nor named yet. */
   async solve(): Promise<OciImage> {
-    const { globalArgs, stages } = this.dockerfile;
+    const { globalArgs, stages, warnings } = this.dockerfile;
     const { target, labels } = this.options;
-    await this.printWarnings();
+    for (const warning of warnings.messages) await this.host.warn(warning);
     for (const each of globalArgs) {
       await this.at(each, async () => declareArgs(each, this.globalScope, this.args));
     }
 
     const stage = stages.findLast(({ name }) => !target || name === target.toLowerCase());
     if (!stage) throw new Error(`target stage "${target}" could not be found`);
-    const builder = await this.buildStage(stage);
-    const { image } = builder;
-    for (const unused of stages.filter((each) => !this.stages.has(each))) this.checkUnused(unused);
-    await this.printWarnings();
-    await this.warnAboutModes(builder);
+    const { image } = await this.buildStage(stage);
 
     const { config = {} } = image.document;
     if (Object.keys(labels).length > 0) config.Labels = { ...config.Labels, ...labels };
@@ -82,21 +75,17 @@ export class Build {
   /** A scope for expansion, which starts with a copy of `variables`. */
   scopeOf(variables: ReadonlyMap<string, string>) {
     const { escapeCharacter } = this.dockerfile;
-    return { variables: new Map(variables), escapeCharacter, budget: this.budget, warn: this.warn };
+    return { variables: new Map(variables), escapeCharacter, budget: this.budget };
   }
 
   /** The files that `--from` names: a stage, an image, or by default the build context. */
-  async filesOf(from: string): Promise<FileTree> {
+  async filesOf(from: string, mountTarget?: string): Promise<FileTree> {
     if (!from) return this.host.context;
-    const stage = this.stageNamed(from);
+    const stage = this.stageNamed(from, mountTarget);
     if (stage) return (await this.buildStage(stage)).files();
     if (/^\d+$/.test(from)) throw new Error(`invalid stage index ${from}`);
     const image = await this.pull(from, 'FROM');
     return new StageBuilder(this, image).files();
-  }
-
-  markUsed(entries: readonly Entry[]): void {
-    for (const { data } of entries) this.used.add(data);
   }
 
   run(step: Omit<RunStep, 'print' | 'signal'>): Promise<Entry[]> {
@@ -121,64 +110,37 @@ export class Build {
     return this.log(`DONE ${this.elapsed({ digits: 1 })}s`);
   }
 
-  private async warnAboutModes(builder: StageBuilder): Promise<void> {
-    const programs: Entry[] = [];
-    for (const name of this.options.madeExecutable ?? []) {
-      const entry = this.host.context.stat(name);
-      if (entry && this.used.has(entry.data)) programs.push(entry);
-    }
-    const warnings = await modeWarnings(programs, this.dockerfile, () => builder.files());
-    for (const warning of warnings) await this.host.warn(warning);
-  }
-
   private elapsed({ digits }: { digits: number }): string {
     return ((this.clock.now() - this.step.startedAt) / 1000).toFixed(digits);
   }
 
   private readonly expandGlobal = (text: string) => expand(text, this.globalScope);
 
-  private readonly warn: Warn = (message) => this.dockerfile.warnings.at(this.line)(message);
-
-  private async printWarnings(): Promise<void> {
-    for (const warning of this.dockerfile.warnings.take()) await this.host.warn(warning);
-  }
-
-  /** BuildKit also refuses errors in the stages that it does not build. */
-  private checkUnused({ error, from, instructions }: Stage): void {
-    const { stages, warnings } = this.dockerfile;
-    if (error) warnings.at(error.line)(refusedByDocker(`in an unused stage: ${error.message}`));
-    for (const instruction of instructions) {
-      const source = flagValues(instruction, 'from').at(-1) ?? '';
-      const stage = findStage(stages, source);
-      const warn = warnings.at(instruction.line);
-      if (stage?.from === from) warn(refusedByDocker(`circular dependency detected on stage: ${source}`));
-      if (!stage && /^\d+$/.test(source)) warn(refusedByDocker(`invalid stage index ${source}`));
-    }
-  }
-
-  /** The stage that the current instruction reads from. */
-  private stageNamed(from: string): Stage | undefined {
+  /** The stage that the current instruction copies from, or mounts at `mountTarget`. */
+  private stageNamed(from: string, mountTarget?: string): Stage | undefined {
     const { stages } = this.dockerfile;
     const stage = findStage(stages, from);
-    // A stage is above the current one if the next FROM is too.
-    const isAbove = (each: Stage) => (stages[stages.indexOf(each) + 1]?.from.line ?? Infinity) <= this.line;
-    if (!stage || isAbove(stage)) return stage;
-    this.warn(refusedByDocker(`cannot copy from stage "${from}", it needs to be defined before the current stage`));
-    return stages.find(({ name }) => name === from.toLowerCase()) ?? stage;
+    const current = stages.findLast((each) => each.from.line <= this.line)!;
+    if (!stage || stage.from.line < current.from.line) return stage;
+    const problem = mountTarget
+      ? `cannot mount from stage "${from}" to "${mountTarget}", stage needs to be defined before current command`
+      : `cannot copy from stage "${from}", it needs to be defined before current stage "${labelOf(stages, current)}"`;
+    throw new Error(withHint(problem, `Move the stage in line ${stage.from.line} above this one.`));
   }
 
-  /** Attributes errors and warnings to the instruction's line. */
-  private async at<T>({ line }: Instruction, work: () => Promise<T>): Promise<T> {
+  /** Attributes errors to the instruction's line. */
+  private async at<T>(instruction: Instruction, work: () => Promise<T>): Promise<T> {
+    const { line } = instruction;
     this.host.signal.throwIfAborted();
     const outerLine = this.line;
     this.line = line;
     try {
       return await work();
     } catch (error) {
-      throw error instanceof DockerfileError ? error : new DockerfileError(line, messageOf(error));
+      if (error instanceof DockerfileError) throw error;
+      throw new DockerfileError(line, withHint(messageOf(error), splittingHint(instruction)));
     } finally {
       this.line = outerLine;
-      await this.printWarnings();
     }
   }
 
@@ -217,12 +179,7 @@ export class Build {
   private async buildStage(stage: Stage): Promise<StageBuilder> {
     const built = this.stages.get(stage);
     if (built) return built;
-    if (stage.error) throw stage.error;
     const { stages } = this.dockerfile;
-    const index = stages.indexOf(stage);
-    const label = stage.name ?? `stage-${index}`;
-    if (this.stages.has(stage)) throw new Error(`circular dependency detected on stage: ${label}`);
-    this.stages.set(stage, undefined);
 
     // The stages that this one copies from are built first.
     for (const instruction of stage.instructions) {
@@ -236,7 +193,7 @@ export class Build {
 
     const total = stage.instructions.filter(addsLayer).length + 1;
     let count = 1;
-    const prefix = stages.length > 1 ? `${label} ` : '';
+    const prefix = stages.length > 1 ? `${labelOf(stages, stage)} ` : '';
     const position = () => `[${prefix}${count}/${total}]`;
     const builder = await this.at(stage.from, () => this.startStage(stage, `${position()} FROM`));
 
@@ -244,7 +201,7 @@ export class Build {
     const triggers = builder.image.document.config?.OnBuild?.splice(0) ?? [];
     for (const trigger of triggers) {
       const title = `${position()} ONBUILD ${trigger.split('\n', 1)}`;
-      await this.at(stage.from, () => builder.apply(parseTrigger(trigger, stage.from.line, this.warn), title));
+      await this.at(stage.from, () => builder.apply(parseTrigger(trigger, stage.from.line), title));
     }
     for (const instruction of stage.instructions) {
       if (addsLayer(instruction)) count++;

@@ -21,7 +21,7 @@ function shellFormWarnings(stages: readonly Stage[]): string[] {
     for (const { keyword, rest, line } of instructions) {
       hasShell ||= keyword === 'SHELL';
       if (keyword !== 'CMD' && keyword !== 'ENTRYPOINT') continue;
-      if (hasShell || rest === '' || jsonArray(rest)) continue;
+      if (hasShell || jsonArray(rest)) continue;
       warnings.push(
         ` - ${rule}: JSON arguments recommended for ${keyword} to prevent unintended behavior related to OS signals (line ${line})\n`,
       );

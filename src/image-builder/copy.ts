@@ -10,8 +10,9 @@ import {
   maxLayerSize,
   readEntries,
 } from '../image-store/file-tree.ts';
-import { baseName, cleanPath, globMatcher, ignoreMatcher, parentOf } from '../image-store/patterns.ts';
+import { baseName, cleanPath, ignoreMatcher, parentOf } from '../image-store/patterns.ts';
 import { isTar } from '../lib/encoding/bytes.ts';
+import { compileGlob } from '../lib/glob.ts';
 
 const xzOrBzip2Archive = /\.t(ar\.)?(xz|bz2?)$/;
 
@@ -23,10 +24,11 @@ export interface Source {
 
 const renamed = ({ header, data }: Entry, name: string): Entry => ({ header: { ...header, name }, data });
 
-function matchingPaths(tree: FileTree, pattern: string): string[] {
+/** `**` matches several directories only with --parents. */
+function matchingPaths(tree: FileTree, pattern: string, parents: boolean): string[] {
   const hasWildcard = /[*?[]/.test(pattern);
   if (!hasWildcard) return [cleanPath(pattern)];
-  const matches = globMatcher(pattern);
+  const matches = compileGlob(cleanPath(pattern), parents ? 'docker' : 'go');
   return [...tree.entries.keys()].filter((path) => path !== '' && matches(path));
 }
 
@@ -54,7 +56,7 @@ export function findSources(
 ): Source[] {
   const isExcluded = ignoreMatcher(exclude);
   const pivot = pivotDepth(pattern);
-  return matchingPaths(tree, pattern).map((path) => {
+  return matchingPaths(tree, pattern, parents).map((path) => {
     const found = tree.stat(path);
     if (!found) throw new Error(`failed to compute cache key: failed to calculate checksum: "/${path}": not found`);
     const prefix = parents ? path.split('/').slice(pivot).join('/') : '';

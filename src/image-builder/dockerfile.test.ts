@@ -31,27 +31,15 @@ test('a directive may be indented, and ends at the first other line', async () =
 });
 
 test.each([
-  ['# escape=` (backtick)', '\\x'],
-  ['# escape= ', 'x'],
-])('%j is read with a warning', async (directive, label) => {
-  const { image, warnings } = await build(`${directive}\nFROM scratch\nLABEL a=\\x`);
-  expect(image.document.config?.Labels).toEqual({ a: label });
-  expect(warnings).toEqual([expect.stringContaining('Docker refuses this: invalid escape token')]);
+  ['# escape=` (backtick)', 'invalid escape token'],
+  ['# escape= ', 'invalid escape token'],
+  ['# escape=`\n# escape=`', 'line 2: only one escape parser directive can be used'],
+])('%j is refused', async (directive, message) => {
+  await expect(build(`${directive}\nFROM scratch`)).rejects.toThrow(message);
 });
 
-test('a name in braces may start with a digit, with a warning', async () => {
-  const { image, warnings } = await buildSteps('ARG 2FA=on\nLABEL a=${2FA:-off}');
-  expect(image.document.config?.Labels).toMatchObject({ a: 'on' });
-  expect(warnings).toEqual([expect.stringContaining('2FA starts with a digit')]);
-});
-
-test('a shift in a trigger opens no here-document', async () => {
-  const { steps } = await buildSteps('ONBUILD RUN echo $((1 << n))\nFROM first');
-  expect(steps.map(({ command }) => command.at(-1))).toEqual(['echo $((1 << n))']);
-});
-
-test('the quotes of --exclude are removed once', async () => {
-  const dockerfile = `FROM scratch\nCOPY --exclude="it's" --exclude='$a' . /`;
+test('--exclude loses its quotes, and expands no variables', async () => {
+  const dockerfile = `FROM scratch\nCOPY --exclude="it's" --exclude=$a . /`;
   const { tree } = await buildInMemory({ dockerfile }, { files: { "it's": '', $a: '', kept: '' } });
   expect(tree.below('').map(({ header }) => header.name)).toEqual(['kept']);
 });
@@ -93,34 +81,45 @@ test('a numeric --chmod also applies to the directories that COPY creates', asyn
 });
 
 test.each([
-  ['CMD ["sleep", 5]', 'Docker refuses this: when using JSON array syntax'],
+  ['CMD ["sleep", 5]', 'arrays must be comprised of strings only', '["sleep", "5"]'],
+  ['ARG A = 1', 'ARG names can not be blank', 'ARG NAME=value'],
+  ['LABEL "a b" c', 'matching double-quote', 'LABEL "my name"=value'],
+  ['ENV A=${PATH/bin}', "missing '/' in ${}", '${NAME/pattern/}'],
+  ['ENV A=${2FA}', 'unsupported modifier (F) in substitution', 'with a letter'],
+  ['ENV A=${PATH%%\\.*}', "invalid escape '\\.'", 'Remove that backslash'],
+  ['COPY "b c.txt" /', 'matching double-quote', 'JSON form'],
+  ['COPY b\\ c.txt /', '"/b": not found', 'JSON form'],
+  ['COPY << A /f\nA', '"/<<": not found', 'Remove the space'],
+  ['COPY --chmod=1 --chmod=2 a.txt /', 'duplicate flag specified: --chmod', 'Remove one'],
+  ['COPY --chmod 755 a.txt /', 'missing a value on flag: --chmod', '--chmod=VALUE'],
+  ['COPY --link=no a.txt /', 'expecting boolean value for flag --link, not: no', '--link=false'],
+  ['COPY --from=${A:-busybox} / /', 'variable expansion is not supported for --from', 'AS source'],
+  ['COPY --from=b / /\nFROM scratch AS b\nFROM first', 'defined before current stage "first"', 'in line 3'],
+  ['COPY --from=b / /\nFROM scratch AS b\nCOPY --from=0 / /\nFROM scratch', 'circular dependency', 'above'],
+  ['COPY --from=9 / /\nFROM scratch', 'invalid stage index 9', 'above'],
+  ['COPY ["a.txt", "<<b"]', 'cannot accept a heredoc as a destination', 'destination last'],
+  ['RUN --mount=from=1,target=/a true\nFROM scratch\nFROM first', 'cannot mount from stage "1" to "/a"', 'in line 3'],
+  ['RUN --mount=from=$A,target=/a true', "'from' doesn't support variable expansion", 'AS source'],
+  ['RUN --mount=target=/a,x=1 true', "unexpected key 'x' in 'x=1'", 'type, from'],
+  ['RUN --network=lan true', 'invalid network mode "lan"', 'default or none'],
+  ['RUN echo $((1 << 2))', 'unterminated heredoc', 'spaces around a shift'],
+  ['RUN <<- A\nA', 'line 3: unknown instruction: A', 'after "<<-" in line 2'],
+  ['RUN a \\\u00a0\n && b', 'line 3: unknown instruction: &&', 'no-break space'],
+  ['HEALTHCHECK --retries=9999999999 CMD a', 'value out of range', 'at most'],
+  ['HEALTHCHECK --interval=1us CMD a', 'cannot be less than 1ms', '--interval=30s'],
+  ['VOLUME $UNSET', 'VOLUME specified can not be an empty string', 'variables'],
+  ['EXPOSE x:80', 'invalid hostPort: x', 'EXPOSE 80'],
+  ['STOPSIGNAL SIGFOO', 'invalid signal: SIGFOO', 'SIGTERM'],
+])('%j is refused, with a hint', async (steps, problem, hint) => {
+  const printed = await buildSteps(steps).catch(({ message }) => message.split('\n'));
+  expect(printed).toEqual([expect.stringContaining(problem), expect.stringContaining(hint)]);
+});
+
+test.each([
   ['CMD', 'write CMD []'],
-  ['ARG A = 1', 'ARG names can not be blank'],
-  ['LABEL "a b" c', 'needs the form name=value'],
-  ['ENV A=${PATH/bin}', "needs a second '/'"],
-  ['COPY "b c.txt" /', 'Docker splits COPY at every space'],
-  ['COPY --chmod=1 --chmod=2 a.txt /', 'duplicate flag specified: --chmod'],
-  ['COPY --link=no a.txt /', 'expecting boolean value for flag --link, not: no'],
-  ['COPY --from=${A:-busybox} / /', 'variable expansion is not supported for --from'],
-  ['COPY --from=b / /\nFROM scratch AS b\nFROM first', 'it needs to be defined before the current stage'],
-  ['RUN --network=lan true', 'invalid network mode "lan"'],
-  ['RUN --mount=target=/a,x=1 true', "unexpected key 'x'"],
-  ['RUN echo $((1 << 2))', 'the start of a here-document'],
-  ['RUN echo $(((1) << "$A"))', 'the start of a here-document'],
-  ['RUN --mount=type=cache,target="/it\'s" true', 'reads the quotes of --mount twice'],
-  ['ENV A=${PATH%%\\.*}', "invalid escape '\\.'"],
-  ['COPY ["a.txt", "<<b"]', 'cannot accept a heredoc as a destination'],
-  ['HEALTHCHECK --retries=9999999999 CMD a', '--retries may be at most'],
-  ['RUN <<- A\nA', 'remove the space after "<<-"'],
   ['RUN <<-A\n\t#!/bin/sh\nA', 'indented "#!"'],
-  ['VOLUME $UNSET', 'VOLUME specified can not be an empty string'],
-  ['EXPOSE x:80', 'invalid hostPort: x'],
-  ['STOPSIGNAL SIGFOO', 'invalid signal: SIGFOO'],
-  ['HEALTHCHECK --interval=1us CMD a', 'cannot be less than 1ms'],
   ['ONBUILD RNU a', 'this trigger will fail: unknown instruction: RNU'],
-  ['ENV A\nFROM scratch', 'in an unused stage: dockerfile parse error on line 2: ENV must have two arguments'],
-  ['USER\u00a01', 'no-break space'],
-  ['ENV A=1 \\\u00a0\nB=2', 'no-break space'],
+  ['RUN ls\u00a0-l', 'no-break space'],
   ['CMD [“a”]', 'typographic quote'],
   ['RUN ls –l', 'typographic dash'],
 ])('%j builds with a warning', async (steps, text) => {
@@ -133,8 +132,8 @@ test('text in quotes may have any character', async () => {
   expect((await buildSteps('LABEL a="b\u00a0– “c”"\nRUN echo It’s \'– a\'')).warnings).toEqual([]);
 });
 
-test('an invalid operand fails the build before its stage runs', async () => {
-  await expect(buildSteps('COPY missing /\nSHELL sh')).rejects.toThrow('line 3: SHELL requires the arguments');
+test('an invalid operand fails the build, even in a stage that is not built', async () => {
+  await expect(buildSteps('SHELL sh\nFROM scratch')).rejects.toThrow('line 2: SHELL requires the arguments');
 });
 
 const lines = (count: number, line: string) => `${line}\n`.repeat(count);
@@ -145,7 +144,8 @@ test.each([
   ['found a typographic quote', 'ENV A=“b c”'],
   ['HEALTHCHECK NONE takes no arguments', 'HEALTHCHECK NONE a'],
   ['invalid proto: http', 'EXPOSE 80/http'],
-  ['invalid stage index 9', 'COPY --from=9 a b'],
+  ['found a no-break space', 'USER\u00a01'],
+  ['max allowed size of 65535', `# ${'x'.repeat(65_535)}`],
   ['cannot accept a heredoc as a destination', 'COPY a.txt <<A\nA'],
   ['larger than 4 MiB', lines(1 << 20, '# abc')],
   ['max allowed size of 65535', `RUN ${lines(700, `${'x'.repeat(100)}\\`)}`],

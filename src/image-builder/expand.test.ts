@@ -5,7 +5,7 @@ import { expand } from './expand.ts';
 import { ExpansionBudget } from './limits.ts';
 
 const variables = new Map(Object.entries({ A: 'a.b.c', EMPTY: '', DIR: '/usr/*', LONG: 'x'.repeat(100_000) }));
-const scope = (escapeCharacter = '\\') => ({ variables, escapeCharacter, budget: new ExpansionBudget(), warn() {} });
+const scope = (escapeCharacter = '\\') => ({ variables, escapeCharacter, budget: new ExpansionBudget() });
 
 test.each([
   ['$A ${A}x $B.', 'a.b.c a.b.cx .'],
@@ -14,7 +14,6 @@ test.each([
   ['${B:-${A}} ${A:+set} ${EMPTY-x}${EMPTY:-y}', 'a.b.c set y'],
   ['${A#*.} ${A##*.} ${A%.*} ${A%%.*} ${A/./-} ${A//./-}', 'b.c c a.b a a-b.c a-b-c'],
   ['${DIR//\\//-} ${DIR%\\*} ${A//*/-} ${A///-}', '-usr-* /usr/ - -a-.-b-.-c-'],
-  ['${A%%\\.*} ${A//\\./-}', 'a a-b-c'],
   ['[$$] [$@] [$1a] [$é] [$(a)] [$]', '[] [] [a] [] [$(a)] [$]'],
 ])('%s expands to %s', (text, expected) => {
   expect(expand(text, scope())).toBe(expected);

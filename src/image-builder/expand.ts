@@ -2,19 +2,17 @@
 
 import { messageOf } from '../lib/errors.ts';
 import { type ExpansionBudget, maxExpandedLength, maxNesting } from './limits.ts';
-import { refusedByDocker, type Warn } from './problems.ts';
+import { withHint } from './problems.ts';
 import { invalidEscape, removeAffix, replaceMatches } from './shell-patterns.ts';
 
 export interface Scope {
   variables: ReadonlyMap<string, string>;
   escapeCharacter: string;
   budget: ExpansionBudget;
-  warn: Warn;
 }
 
 /** A number, one of the shell's special parameters, or a name. */
 const variableName = /\p{Nd}+|[@*#?$!-]|[\p{L}\p{Nd}_]+/uy;
-const nameAfterDigit = /\d+[A-Za-z_]\w*/y;
 /** One of `-`, `+` and `?` after an optional colon, or one of `#`, `%` and `/`, which may be doubled. */
 const substitutionOperator = /:?[-+?]|##?|%%?|\/\/?/y;
 const unknownOperator = /:?./suy;
@@ -114,20 +112,13 @@ class Expansion {
       return name ? (this.lookUp(name) ?? '') : '$';
     }
     if (/[{}:]/.test(this.peek())) throw new Error('syntax error: bad substitution');
-    const name = this.readBracedName();
+    const name = this.take(variableName);
     if (this.skip('}')) return this.lookUp(name) ?? '';
 
     if (++this.depth > maxNesting) throw new Error(`variables may be nested ${maxNesting} levels deep`);
     const result = this.readSubstitution(name);
     this.depth--;
     return result;
-  }
-
-  private readBracedName(): string {
-    const name = this.take(nameAfterDigit);
-    if (!name) return this.take(variableName);
-    this.scope.warn(refusedByDocker(`the name of the variable ${name} starts with a digit`));
-    return name;
   }
 
   private readUntilBrace(keepsEscapes: boolean): string {
@@ -138,8 +129,10 @@ class Expansion {
 
   private readSubstitution(name: string): string {
     const operator = this.take(substitutionOperator);
-    if (!operator && this.peek())
-      throw new Error(`unsupported modifier (${this.take(unknownOperator)}) in substitution`);
+    if (!operator && this.peek()) {
+      const problem = `unsupported modifier (${this.take(unknownOperator)}) in substitution`;
+      throw new Error(/^\d/.test(name) ? withHint(problem, "Start the variable's name with a letter.") : problem);
+    }
     const value = this.lookUp(name);
     if (operator.startsWith('/')) return this.readReplacement(value ?? '', operator === '//');
 
@@ -160,8 +153,11 @@ class Expansion {
   }
 
   private readReplacement(value: string, all: boolean): string {
-    const pattern = this.readWord('/}', { keepsEscapes: true });
-    if (!this.skip('/')) this.scope.warn(refusedByDocker("a replacement needs a second '/', even if it is empty"));
+    const pattern = this.readWord('/', { keepsEscapes: true });
+    if (!this.skip('/')) {
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: Dockerfile variables
+      throw new Error(withHint("syntax error: missing '/' in ${}", 'To remove a pattern, write ${NAME/pattern/}.'));
+    }
     const replacement = this.readUntilBrace(true);
 
     this.checkPattern(value, pattern);
@@ -173,10 +169,13 @@ class Expansion {
     return result;
   }
 
-  /** Warns about the pattern's escapes, and takes the cost of matching it from the budget. */
+  /** Checks the pattern's escapes, and takes the cost of matching it from the budget. */
   private checkPattern(value: string, pattern: string): void {
     const sequence = invalidEscape(pattern);
-    if (sequence) this.scope.warn(refusedByDocker(`invalid escape '${sequence}' in the pattern ${pattern}`));
+    if (sequence) {
+      const problem = `invalid pattern (${pattern}) in substitution: invalid escape '${sequence}'`;
+      throw new Error(withHint(problem, 'Remove that backslash.'));
+    }
     this.scope.budget.spend(compilationCost + (value.length + 8) * (pattern.length + 2) * matchingCost);
   }
 }

@@ -13,12 +13,11 @@ export interface Heredoc {
 }
 
 const heredocMarker = /^\d*<<(?<dash>-?)(?<delimiter>[^<]+)$/;
-const spaceAfterOperator = /(?<operator><<-?)\s+(?=["'\\A-Za-z_])/g;
+const spaceAfterOperator = /<<[ \t]+/g;
 const leadingTabs = /(?<=^|\n)\t+/g;
 
 /** Like `splitWords`, but `<< EOF` is one word. */
-export const heredocWords = (text: string, escapeCharacter = '\\'): string[] =>
-  splitWords(text.replace(spaceAfterOperator, '$<operator>'), escapeCharacter);
+export const heredocWords = (text: string): string[] => splitWords(text.replace(spaceAfterOperator, '<<'));
 
 /** The here-document that a word opens, still without its body. */
 export function parseHeredocMarker(word: string): Heredoc | undefined {

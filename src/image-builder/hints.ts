@@ -1,8 +1,19 @@
-// Explains a failed RUN step by what it printed.
+// Explains a failed RUN step, mostly by what it printed.
 
 import { buildWithDocker } from '../api/docker-nodes.ts';
 
 export const noInternet = `This step needs the internet. Builds reach only the Python, npm and Debian registries, through the default settings of pip, npm and apt-get in the bundled images. COPY the files instead, or ${buildWithDocker}.`;
+
+export const notExecutable =
+  'The program may not be executable. Run chmod +x on its file and build again, or copy it with COPY --chmod=755.';
+
+/** Adds the correction to a runtime's error about a program that it may not execute. */
+export function addStartHint(error: unknown): never {
+  if (error instanceof Error && /OCI runtime.*exec.*permission denied/is.test(error.message)) {
+    error.message += `\n${notExecutable}`;
+  }
+  throw error;
+}
 
 const hints: { pattern: RegExp; hint: string }[] = [
   {

@@ -12,8 +12,6 @@ export interface SolveOptions {
   filename: string;
   args: Record<string, string>;
   labels: Record<string, string>;
-  /** Files of the context that have mode 755 only because they are scripts or programs. */
-  madeExecutable?: string[];
   target?: string;
   noCache?: boolean;
   pull?: boolean;

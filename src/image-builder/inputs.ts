@@ -3,38 +3,28 @@
 import { declareArgs, predefinedArgs } from './arguments.ts';
 import { findStage, parseDockerfile, type Stage } from './dockerfile.ts';
 import { expand } from './expand.ts';
-import { expandWritten, flagsNamed, flagValues, type Instruction } from './instruction.ts';
+import { flagValues, type Instruction, originsOf } from './instruction.ts';
 import { ExpansionBudget } from './limits.ts';
 
 /** A source of COPY or ADD in the build context. */
 export interface CopiedPath {
   path: string;
   exclude: string[];
+  parents: boolean;
   line: number;
   /** Such a path is a guess, because a base image can set variables too. */
   hasVariable: boolean;
 }
 
-const mountOrigin = /(?:^|,)from=(?<from>[^,]+)/;
 /** What a stage's copy of one variable takes from the budget. */
 const variableCost = 8;
 const heredocOrUrl = /^(<<|https?:\/\/|git@)/;
-
-/** The stages and images that an instruction reads through --from and --mount. */
-function originsOf(instruction: Instruction): string[] {
-  const origins = flagValues(instruction, 'from');
-  for (const mount of flagValues(instruction, 'mount')) {
-    const from = mountOrigin.exec(mount)?.groups?.from;
-    if (from) origins.push(from);
-  }
-  return origins;
-}
 
 /** The inputs of the last stage and those that it needs, with default arguments. Throws for invalid syntax. */
 export function inputsOf(text: string): { images: string[]; copied: CopiedPath[] } {
   const { globalArgs, stages, escapeCharacter } = parseDockerfile(text);
   const budget = new ExpansionBudget();
-  const scopeOf = (variables: Map<string, string>) => ({ variables, escapeCharacter, budget, warn() {} });
+  const scopeOf = (variables: Map<string, string>) => ({ variables, escapeCharacter, budget });
   const globals = predefinedArgs(stages.at(-1)?.name);
   const declare = (variables: Map<string, string>, instruction: Instruction) =>
     declareArgs(instruction, scopeOf(variables), { given: new Map(), globals });
@@ -68,13 +58,14 @@ export function inputsOf(text: string): { images: string[]; copied: CopiedPath[]
       if (keyword === 'ARG' || isEnvAssignment) declare(scope, instruction);
 
       const origins = originsOf(instruction);
-      for (const from of origins) visit(expanded(from), stages);
+      for (const from of origins) visit(from, stages);
       if (origins.length > 0 || !/^(COPY|ADD)$/.test(keyword)) continue;
 
-      const exclude = flagsNamed(instruction, 'exclude').map((flag) => expandWritten(flag, expanded));
+      const exclude = flagValues(instruction, 'exclude');
+      const parents = flagValues(instruction, 'parents').includes('true');
       for (const word of instruction.operands.slice(0, -1)) {
         const path = expanded(word);
-        if (!heredocOrUrl.test(path)) copied.push({ path, exclude, line, hasVariable: word.includes('$') });
+        if (!heredocOrUrl.test(path)) copied.push({ path, exclude, parents, line, hasVariable: word.includes('$') });
       }
     }
   }

@@ -2,21 +2,22 @@
 
 import { type Heredoc, withoutLeadingTabs } from './heredocs.ts';
 import { maxInstructionLength } from './limits.ts';
-import { pasteDamage } from './paste-damage.ts';
-import { parseError, refusedByDocker, type Warnings } from './problems.ts';
+import { parseError, withHint } from './problems.ts';
 
 const commentOrBlank = /^\s*(#|$)/;
 const parserDirective = /^#\s*(?<name>syntax|escape|check)\s*=(?<value>.+)$/i;
+const trailingBlanks = /(?<![ \t])[ \t]+$/;
+
+const tooLong = (line: number) =>
+  parseError(line, `dockerfile line greater than max allowed size of ${maxInstructionLength}`);
 
 export class LineReader {
   private readonly lines: string[];
-  private readonly warnings: Warnings;
   /** The number of lines that have been read. */
   private position = 0;
 
-  constructor(source: string, warnings: Warnings) {
+  constructor(source: string) {
     this.lines = source.split('\n');
-    this.warnings = warnings;
   }
 
   /** The values of the directives that start the file, by their lower-case name. */
@@ -26,9 +27,11 @@ export class LineReader {
       const { name, value } = parserDirective.exec(line.trimStart())?.groups ?? {};
       if (!name || !value) break;
       const key = name.toLowerCase();
-      const warn = this.warnings.at(++this.position);
-      if (directives.has(key)) warn(refusedByDocker(`only one ${key} parser directive can be used`));
-      else directives.set(key, value.trim());
+      this.position++;
+      if (directives.has(key)) {
+        throw parseError(this.position, withHint(`only one ${key} parser directive can be used`, 'Remove this line.'));
+      }
+      directives.set(key, value.trim());
     }
     return directives;
   }
@@ -42,17 +45,13 @@ export class LineReader {
       if (commentOrBlank.test(written)) continue;
       start ||= this.position;
 
-      const line = written.trimEnd();
-      for (const advice of pasteDamage(written.slice(line.length))) this.warnings.at(this.position)(advice);
+      const line = written.replace(trailingBlanks, '');
       const continues = line.endsWith(escapeCharacter) && line.at(-2) !== escapeCharacter;
       text += continues ? line.slice(0, -1) : line;
-      if (text.length > maxInstructionLength) {
-        throw parseError(start, `dockerfile line greater than max allowed size of ${maxInstructionLength}`);
-      }
+      if (text.length > maxInstructionLength) throw tooLong(start);
       if (!continues) break;
     }
-    text = text.trim();
-    return text ? { text, line: start } : undefined;
+    return text.trim() ? { text, line: start } : undefined;
   }
 
   /** Reads up to the delimiter of a here-document that the instruction on `line` opens. */
@@ -63,14 +62,13 @@ export class LineReader {
       if ((stripsTabs ? withoutLeadingTabs(text) : text) === name) return body;
       body += `${text}\n`;
     }
-    throw parseError(line, `unterminated heredoc: no line is exactly "${name}", without spaces`);
+    const hint = `"<<" opens a here-document, also in $((...)). End it with a line that is exactly "${name}", or remove the spaces around a shift.`;
+    throw parseError(line, withHint('unterminated heredoc', hint));
   }
 
   private nextLine(): string {
     const line = this.lines[this.position++] ?? '';
-    if (line.length > maxInstructionLength) {
-      this.warnings.at(this.position)(refusedByDocker(`the line is longer than ${maxInstructionLength} bytes`));
-    }
+    if (line.length > maxInstructionLength) throw tooLong(this.position);
     return line;
   }
 }

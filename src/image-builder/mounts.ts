@@ -1,16 +1,24 @@
 // Parses the value of RUN --mount.
 
-import { refusedByDocker, type Warn } from './problems.ts';
+import { withHint } from './problems.ts';
 import { splitAssignment } from './words.ts';
 
 const knownKeys =
-  /^(type|from|source|src|target|destination|dst|readonly|ro|readwrite|rw|required|size|id|sharing|mode|uid|gid|env)$/;
+  'type from source src target destination dst readonly ro readwrite rw required size id sharing mode uid gid env'.split(
+    ' ',
+  );
 
-export function parseMount(text: string, warn: Warn) {
+export function parseMount(text: string) {
   const fields = new Map<string, string | undefined>();
   for (const [name, value] of text.split(',').map(splitAssignment)) {
     const key = name.toLowerCase();
-    if (!knownKeys.test(key)) warn(refusedByDocker(`unexpected key '${name}' in --mount`));
+    if (!knownKeys.includes(key)) {
+      const problem =
+        value === undefined
+          ? `invalid field '${name}' must be a key=value pair`
+          : `unexpected key '${key}' in '${name}=${value}'`;
+      throw new Error(withHint(problem, `The keys of --mount are ${knownKeys.join(', ')}.`));
+    }
     fields.set(key, value);
   }
 

@@ -3,19 +3,21 @@
 import { parseDurationNanos } from '../api/time.ts';
 import type { HealthConfig } from '../image-store/oci-image.ts';
 import { parseHeredocMarker } from './heredocs.ts';
-import { execForm, flagValues, type Instruction, splitKeyword } from './instruction.ts';
-import { refusedByDocker, type Warn } from './problems.ts';
+import { execForm, flagValues, type Instruction, originsOf, splitKeyword } from './instruction.ts';
+import { withHint } from './problems.ts';
 import { jsonArray, splitAssignment } from './words.ts';
 
 const minIntervalNanos = 1_000_000n;
 const maxRetries = 2 ** 31 - 1;
+const aliasStageHint = 'Add FROM $VARIABLE AS source above this stage, and use from=source here.';
 
 /** The names and values of ENV or LABEL, in either form. */
 export function pairsOf({ keyword, rest, operands }: Instruction): [name: string, value: string][] {
   const [first = ''] = operands;
   if (!first.includes('=')) {
-    if (operands.length < 2) throw new Error(`${keyword} must have two arguments`);
-    return [[first, rest.slice(first.length).trimStart()]];
+    const [name, value] = splitKeyword(rest);
+    if (!value) throw new Error(`${keyword} must have two arguments`);
+    return [[name, value]];
   }
   return operands.map(splitAssignment).map(([name, value]) => {
     if (value === undefined) {
@@ -26,38 +28,41 @@ export function pairsOf({ keyword, rest, operands }: Instruction): [name: string
   });
 }
 
-function parseInterval(name: string, value: string, warn: Warn): number {
+function parseInterval(name: string, value: string): number {
   const nanos = parseDurationNanos(value);
   if (nanos === undefined || nanos < 0n) throw new Error(`invalid duration "${value}" for --${name}`);
-  if (nanos > 0n && nanos < minIntervalNanos) warn(refusedByDocker(`Interval "${name}" cannot be less than 1ms`));
+  if (nanos > 0n && nanos < minIntervalNanos) {
+    throw new Error(withHint(`Interval "${name}" cannot be less than 1ms`, `Use seconds, as in --${name}=30s.`));
+  }
   return Number(nanos);
 }
 
-function parseRetries(value: string, warn: Warn): number {
+function parseRetries(value: string): number {
   if (!/^\+?\d+$/.test(value)) throw new Error(`invalid value "${value}" for --retries`);
-  if (Number(value) > maxRetries) warn(refusedByDocker(`--retries may be at most ${maxRetries}`));
+  if (Number(value) > maxRetries) {
+    const problem = `strconv.ParseInt: parsing "${value}": value out of range`;
+    throw new Error(withHint(problem, `--retries may be at most ${maxRetries}.`));
+  }
   return Number(value);
 }
 
 /** "StartPeriod" for "start-period". */
 const pascalCase = (name: string) => name.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase());
 
-export function healthcheckOf({ rest, flags }: Instruction, warn: Warn): HealthConfig {
+export function healthcheckOf({ rest, flags }: Instruction): HealthConfig {
   const [word, command] = splitKeyword(rest);
   const type = word.toUpperCase();
   if (type === 'NONE' && command) throw new Error('HEALTHCHECK NONE takes no arguments');
   if (type === 'NONE') return { Test: [type] };
   if (type !== 'CMD') throw new Error(`Unknown type "${type}" in HEALTHCHECK (try CMD)`);
 
-  const missingCommand = 'Missing command after HEALTHCHECK CMD';
-  if (!command) throw new Error(missingCommand);
-  const words = execForm(command, warn);
-  if (words?.length === 0) warn(refusedByDocker(missingCommand));
+  const words = execForm(command);
+  if (!command || words?.length === 0) throw new Error('Missing command after HEALTHCHECK CMD');
 
   const options = new Map<string, number>();
   for (const { name, value } of flags) {
     const text = value || '0';
-    options.set(pascalCase(name), name === 'retries' ? parseRetries(text, warn) : parseInterval(name, text, warn));
+    options.set(pascalCase(name), name === 'retries' ? parseRetries(text) : parseInterval(name, text));
   }
   const nonZero = [...options].filter(([, number]) => number > 0);
   return { Test: words ? ['CMD', ...words] : ['CMD-SHELL', command], ...Object.fromEntries(nonZero) };
@@ -78,58 +83,59 @@ export function triggerOf({ rest, heredocs }: Instruction): string {
   return [rest, ...heredocs.map(({ name, body }) => body + name)].join('\n');
 }
 
-function checkCopy(instruction: Instruction, warn: Warn): void {
-  const { keyword, operands, heredocs } = instruction;
+function checkCopy(instruction: Instruction): void {
+  const { keyword, operands } = instruction;
   if (parseHeredocMarker(operands.at(-1) ?? '')) {
-    const problem = `${keyword} cannot accept a heredoc as a destination`;
-    if (heredocs.length > 0) throw new Error(problem);
-    warn(refusedByDocker(problem));
+    const hint = `Put the destination last, as in ${keyword} <<EOF /app/file.`;
+    throw new Error(withHint(`${keyword} cannot accept a heredoc as a destination`, hint));
   }
   if (flagValues(instruction, 'from').some((from) => from.includes('$'))) {
-    warn(refusedByDocker('variable expansion is not supported for --from. Use the variable in a FROM instead'));
+    throw new Error(
+      withHint(
+        'variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a workaround',
+        aliasStageHint,
+      ),
+    );
   }
 }
 
-function checkRun(instruction: Instruction, warn: Warn): void {
+function checkRun(instruction: Instruction): void {
   const invalid = flagValues(instruction, 'network').find((mode) => !['default', 'none', 'host'].includes(mode));
-  if (invalid !== undefined) warn(refusedByDocker(`invalid network mode "${invalid}"`));
+  if (invalid !== undefined) throw new Error(withHint(`invalid network mode "${invalid}"`, 'Use default or none.'));
+  if (originsOf(instruction).some((from) => from.includes('$'))) {
+    throw new Error(withHint("'from' doesn't support variable expansion, define alias stage instead", aliasStageHint));
+  }
 }
 
-function checkPairs(instruction: Instruction, warn: Warn): void {
-  const [name = ''] = pairsOf(instruction)[0] ?? [];
-  const isLegacyForm = !instruction.operands[0]?.includes('=');
-  if (isLegacyForm && /\s/.test(name)) warn(refusedByDocker('a name with a space needs the form name=value'));
+function checkArg({ operands }: Instruction): void {
+  if (operands.some((word) => word.startsWith('='))) {
+    throw new Error(withHint('ARG names can not be blank', 'Write ARG NAME=value, without spaces around "=".'));
+  }
 }
 
-function checkCommand({ keyword, rest }: Instruction, warn: Warn): void {
-  if (!rest) warn(`Docker reads this as an empty shell command: write ${keyword} [] to clear the setting`);
+/** Takes the paths of VOLUME, before or after their expansion. */
+export function checkVolumes(paths: string[]): void {
+  if (paths.length === 0) throw new Error('VOLUME requires at least one argument');
+  if (paths.includes('')) {
+    const hint = 'Give it a path, and declare its variables in this stage.';
+    throw new Error(withHint('VOLUME specified can not be an empty string', hint));
+  }
 }
 
-function checkArg({ operands }: Instruction, warn: Warn): void {
-  if (operands.some((word) => word.startsWith('='))) warn(refusedByDocker('ARG names can not be blank'));
-}
-
-function checkVolume({ operands }: Instruction, warn: Warn): void {
-  if (operands.length === 0) warn(refusedByDocker('VOLUME requires at least one argument'));
-  if (operands.some((path) => !path.trim())) warn(refusedByDocker('VOLUME specified can not be an empty string'));
-}
-
-const checks: Record<string, (instruction: Instruction, warn: Warn) => unknown> = {
+const checks: Record<string, (instruction: Instruction) => unknown> = {
   ADD: checkCopy,
   ARG: checkArg,
-  CMD: checkCommand,
   COPY: checkCopy,
-  ENTRYPOINT: checkCommand,
-  ENV: checkPairs,
+  ENV: pairsOf,
   HEALTHCHECK: healthcheckOf,
-  LABEL: checkPairs,
+  LABEL: pairsOf,
   ONBUILD: triggerOf,
   RUN: checkRun,
   SHELL: shellOf,
-  VOLUME: checkVolume,
+  VOLUME: ({ operands }) => checkVolumes(operands.map((path) => path.trim())),
 };
 
-/** Throws or warns about what BuildKit refuses before it runs any step. */
-export function checkOperands(instruction: Instruction, warn: Warn): void {
-  checks[instruction.keyword]?.(instruction, warn);
+/** Throws for what BuildKit refuses before it runs any step. */
+export function checkOperands(instruction: Instruction): void {
+  checks[instruction.keyword]?.(instruction);
 }

@@ -11,30 +11,18 @@ export class DockerfileError extends Error {
 export const parseError = (line: number, message: string) =>
   new DockerfileError(line, `dockerfile parse error on line ${line}: ${message}`);
 
-/** Reports a problem in the current instruction that does not stop the build. */
-export type Warn = (message: string) => void;
-
-/** The warning about something that works here. `reason` is BuildKit's error. */
-export const refusedByDocker = (reason: string): string => `Docker refuses this: ${reason}`;
+/** BuildKit's error, and on the next line its correction, if there is one. */
+export const withHint = (problem: string, hint: string | undefined): string => (hint ? `${problem}\n${hint}` : problem);
 
 const maxWarnings = 20;
 const maxWarningLength = 500;
 
+/** Advice about lines that build, without repeats. */
 export class Warnings {
-  private readonly messages = new Set<string>();
-  private taken = 0;
+  readonly messages = new Set<string>();
 
-  at(line: number): Warn {
-    return (message) => {
-      if (this.messages.size >= maxWarnings) return;
-      this.messages.add(`WARNING: line ${line}: ${message.slice(0, maxWarningLength)}\n`);
-    };
-  }
-
-  /** The warnings since the last call, without repeats. */
-  take(): string[] {
-    const added = [...this.messages].slice(this.taken);
-    this.taken = this.messages.size;
-    return added;
+  add(line: number, message: string): void {
+    if (this.messages.size >= maxWarnings) return;
+    this.messages.add(`WARNING: line ${line}: ${message.slice(0, maxWarningLength)}\n`);
   }
 }

@@ -9,10 +9,9 @@ import { quote } from '../lib/go-template/format.ts';
 import { expand, type Scope } from './expand.ts';
 import type { Instruction } from './instruction.ts';
 import { commandOf } from './metadata.ts';
-import { healthcheckOf, pairsOf, shellOf, triggerOf } from './operands.ts';
+import { checkVolumes, healthcheckOf, pairsOf, shellOf, triggerOf } from './operands.ts';
 import { portsOf } from './ports.ts';
-import { refusedByDocker } from './problems.ts';
-import { splitFields } from './words.ts';
+import { withHint } from './problems.ts';
 
 export interface Settings extends Scope {
   /** Its `Env` is outdated until the stage's image is read. */
@@ -74,11 +73,11 @@ const instructions: Record<string, Apply> = {
     return pairList(pairs);
   },
   CMD({ rest }, { config }) {
-    config.Cmd = rest ? commandOf(rest, config) : [];
+    config.Cmd = commandOf(rest, config);
     return quotedList(config.Cmd);
   },
   ENTRYPOINT({ rest }, { config }) {
-    config.Entrypoint = rest ? commandOf(rest, config) : [];
+    config.Entrypoint = commandOf(rest, config);
     return quotedList(config.Entrypoint);
   },
   USER({ rest }, settings) {
@@ -87,14 +86,15 @@ const instructions: Record<string, Apply> = {
   },
   STOPSIGNAL({ rest }, settings) {
     const signal = expand(rest, settings);
-    if (!isSignal(signal)) settings.warn(refusedByDocker(`invalid signal: ${signal}`));
+    if (!isSignal(signal))
+      throw new Error(withHint(`invalid signal: ${signal}`, 'Use a name such as SIGTERM, or its number.'));
     settings.config.StopSignal = signal;
     return signal;
   },
   EXPOSE({ operands }, settings) {
-    const words = operands.toSorted(compareStrings).flatMap((operand) => splitFields(expand(operand, settings)));
+    const words = operands.toSorted(compareStrings).flatMap((operand) => expand(operand, settings).match(/\S+/g) ?? []);
     const ports = words.flatMap((word) => {
-      const range = portsOf(word, settings.warn);
+      const range = portsOf(word);
       settings.budget.spend(plainList(range).length);
       return range;
     });
@@ -103,12 +103,12 @@ const instructions: Record<string, Apply> = {
   },
   VOLUME({ operands }, settings) {
     const paths = operands.map((operand) => expand(operand.trim(), settings));
-    if (paths.includes('')) settings.warn(refusedByDocker('VOLUME specified can not be an empty string'));
-    addToSet(settings.config, 'Volumes', paths.filter(Boolean));
+    checkVolumes(paths);
+    addToSet(settings.config, 'Volumes', paths);
     return plainList(paths);
   },
-  HEALTHCHECK(instruction, { config, warn }) {
-    config.Healthcheck = healthcheckOf(instruction, warn);
+  HEALTHCHECK(instruction, { config }) {
+    config.Healthcheck = healthcheckOf(instruction);
     return describeHealthcheck(config.Healthcheck);
   },
   SHELL(instruction, { config }) {

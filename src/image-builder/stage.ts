@@ -23,7 +23,7 @@ import { expand } from './expand.ts';
 import { contentOf, type Heredoc, heredocWords, parseHeredocMarker } from './heredocs.ts';
 import { noInternet } from './hints.ts';
 import type { TemporaryMount } from './host.ts';
-import { expandWritten, type Flag, flagsNamed, flagValues, type Instruction } from './instruction.ts';
+import { flagValues, type Instruction } from './instruction.ts';
 import { commandOf, environmentOf, formatEnvironment } from './metadata.ts';
 import { parseMount } from './mounts.ts';
 import { applySetting, type Settings } from './settings.ts';
@@ -195,7 +195,7 @@ export class StageBuilder {
     const checksum = this.flag(instruction, 'checksum');
     const from = this.flag(instruction, 'from');
     const filter = {
-      exclude: flagsNamed(instruction, 'exclude').map((flag) => expandWritten(flag, this.expand)),
+      exclude: flagValues(instruction, 'exclude'),
       parents: this.flag(instruction, 'parents') === 'true',
     };
 
@@ -222,9 +222,6 @@ export class StageBuilder {
 
     const sources = [...(await this.sourcesOf(instruction, paths)), ...heredocs.map((each) => this.inlineSource(each))];
     const options = { chown: this.flag(instruction, 'chown'), chmod: this.flag(instruction, 'chmod') };
-    if (!options.chmod) {
-      for (const { entries } of sources) this.build.markUsed(entries);
-    }
     const files = await Promise.all(sources.map(async ({ isFile, entries }) => [isFile, await fingerprint(entries)]));
 
     const flags = Object.entries(options).flatMap(([name, value]) => (value ? `--${name}=${value}` : []));
@@ -235,35 +232,27 @@ export class StageBuilder {
     );
   }
 
-  private expandMount(flag: Flag): string {
-    if (!/["']/.test(flag.value)) return this.expand(flag.value);
-    this.settings.warn('Docker reads the quotes of --mount twice, so a path cannot contain one');
-    return expandWritten(flag, this.expand);
-  }
-
-  private async mountOf(flag: Flag): Promise<TemporaryMount> {
-    const { type, from, source, target, readonly } = parseMount(this.expandMount(flag), this.settings.warn);
+  private async mountOf(text: string): Promise<TemporaryMount> {
+    const { type, from, source, target, readonly } = parseMount(this.expand(text));
     let entries = [directoryEntry('source', { mode: 0o1777 })];
     if (type === 'bind') {
-      const sources = findSources(await this.build.filesOf(from), source);
+      const sources = findSources(await this.build.filesOf(from, target), source);
       entries = copyLayer(new FileTree(), sources, 'source');
     }
-    this.build.markUsed(entries);
     return { target: this.absolute(target), entries, readonly };
   }
 
   private async run(instruction: Instruction, title: string): Promise<void> {
     const { rest, heredocs } = instruction;
     const mounts: TemporaryMount[] = [];
-    for (const flag of flagsNamed(instruction, 'mount')) mounts.push(await this.mountOf(flag));
+    for (const mount of flagValues(instruction, 'mount')) mounts.push(await this.mountOf(mount));
     if (flagValues(instruction, 'network').includes('host')) throw new Error('network.host is not allowed');
 
     // A here-document that stands alone is the script. Otherwise the shell reads the here-documents itself.
     const script = heredocWords(rest).length === 1 ? heredocs[0] : undefined;
     const bodies = heredocs.map(({ name, body }) => body + name);
     let text = script ? contentOf(script) : [rest, ...bodies].join('\n');
-    if (script && text.startsWith('#!')) {
-      if (!script.body.startsWith('#!')) this.settings.warn('Docker reads an indented "#!" as a comment');
+    if (script?.body.startsWith('#!')) {
       const target = `/dev/pipes/${script.name.replace(/\W/g, '_')}`;
       mounts.push({ target, entries: [fileEntry('source', toBytes(text), 0o755)], readonly: true });
       text = target;

@@ -27,8 +27,8 @@ export function splitWords(text: string, escapeCharacter = '\\'): string[] {
   return text.match(escapeCharacter === '`' ? wordWithBackticks : wordWithBackslashes) ?? [];
 }
 
-/** Splits at all white space. */
-export const splitFields = (text: string): string[] => text.match(/\S+/g) ?? [];
+/** Splits at ASCII white space, also in quotes. */
+export const splitFields = (text: string): string[] => text.match(/[^\t-\r ]+/g) ?? [];
 
 /** Removes quotes and escapes, without expanding variables. */
 export function unquote(word: string, escapeCharacter = '\\'): string {

@@ -1,4 +1,4 @@
-// Paths, and the wildcard patterns of COPY and .dockerignore. A clean path has no leading slash; the root is "".
+// Paths, and the patterns of .dockerignore. A clean path has no leading slash; the root is "".
 
 import { absolute } from '../files/path.ts';
 import { compileGlob } from '../lib/glob.ts';
@@ -8,8 +8,6 @@ export const cleanPath = (path: string): string => absolute(path, '/').slice(1);
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
-export const globMatcher = (pattern: string, orBelow = false) => compileGlob(cleanPath(pattern), 'docker', orBelow);
-
 /** Whether a path is excluded by the lines of a .dockerignore file. The last matching line decides. */
 export function ignoreMatcher(lines: readonly string[]): (path: string) => boolean {
   const orBelow = true;
@@ -17,6 +15,9 @@ export function ignoreMatcher(lines: readonly string[]): (path: string) => boole
     .filter((line) => !line.startsWith('#'))
     .map((line) => line.trim())
     .filter(Boolean)
-    .map((line) => ({ excludes: !line.startsWith('!'), matches: globMatcher(line.replace(/^!\s*/, ''), orBelow) }));
+    .map((line) => ({
+      excludes: !line.startsWith('!'),
+      matches: compileGlob(cleanPath(line.replace(/^!\s*/, '')), 'docker', orBelow),
+    }));
   return (path) => rules.findLast(({ matches }) => matches(path))?.excludes ?? false;
 }

@@ -7,8 +7,6 @@ test.each([
   ['**.md', 'a/b.md', true, true],
   ['**/*.md', 'a.md', true, false],
   ['?[a-c][^x]\\*', '😀by*', true, true],
-  ['node_modules\\', 'node_modules', true, false],
-  ['[draft*', '[draft] a', true, true],
   ['log[\\d]', 'log1', true, true],
   ['[[:upper:]]*', 'README', true, false],
   ['[!a]', 'b', false, true],
@@ -18,6 +16,28 @@ test.each([
   expect([compileGlob(pattern, 'docker')(path), matchesGlob(pattern, path)]).toEqual([docker, helm]);
 });
 
-test.each(['a[', '[z-a]'])('rejects %s', (pattern) => {
-  expect(() => compileGlob(pattern, 'docker')).toThrow(`syntax error in pattern: ${pattern}`);
+test.each([
+  ['**/*.md', 'a/b.md', true],
+  ['**/*.md', 'a/b/c.md', false],
+  ['{a,b}', '{a,b}', true],
+  ['[!a]', 'b', false],
+  ['[\\]\\d]', 'd', true],
+  ['[z-a]', 'b', false],
+])('%s matches %s in Go: %s', (pattern, path, matches) => {
+  expect(matchesGlob(pattern, path, 'go')).toBe(matches);
+});
+
+test.each([
+  ['a[', 'close the "["'],
+  ['[draft*', 'close the "["'],
+  ['node_modules\\', 'remove the last backslash'],
+  ['[a-]', 'write a range'],
+])('Go and Docker refuse %s', (pattern, hint) => {
+  const message = `syntax error in pattern: ${pattern}: ${hint}`;
+  expect(() => compileGlob(pattern, 'go')).toThrow(message);
+  expect(() => compileGlob(pattern, 'docker')).toThrow(message);
+});
+
+test('as in fnmatch, the default takes an unclosed [ literally', () => {
+  expect(matchesGlob('[draft*', '[draft] a')).toBe(true);
 });

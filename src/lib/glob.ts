@@ -1,14 +1,21 @@
-// Path globs: Go's filepath.Match, plus `**`. Unlike the shell's patterns, they match hidden files.
+// Path globs: Go's filepath.Match and its extensions. Unlike the shell's patterns, they match hidden files.
 // Patterns are untrusted, so the matcher tracks every reachable position instead of backtracking.
 
-/** In Docker's, `**` and a slash also match no directory. Helm's has `{a,b}` and `[!a]`, and allows an unclosed `[`. */
-type Dialect = 'docker' | 'helm';
+/**
+ * `go` is filepath.Match. `docker` adds `**`, which with a slash also matches no directory. `helm` adds `**`, `{a,b}` and
+ * `[!a]`, and like fnmatch(3) takes an unclosed `[` literally.
+ */
+type Dialect = 'go' | 'docker' | 'helm';
 
 /** Maps the positions where a token may start to those where it may end, both in ascending order. */
 type Step = (path: string[], starts: number[]) => number[];
 
 /** A token is a double star, a bracket expression, Helm's list in braces, or one character that may be escaped. */
-const tokens = { docker: /\*\*\/?|\[(?:\[:\w+:\]|[^\]])+\]|\\?./gsu, helm: /\*\*|\[[^[\]]+\]|\{[^{}]*\}|\\?./gsu };
+const tokens = {
+  go: /\[(?:\\.|[^\]\\])+\]|\\?./gsu,
+  docker: /\*\*\/?|\[(?:\[:\w+:\]|[^\]])+\]|\\?./gsu,
+  helm: /\*\*|\[[^[\]]+\]|\{[^{}]*\}|\\?./gsu,
+};
 
 /** Docker compiles .dockerignore to regular expressions, so their class names work inside brackets. */
 const namedRanges: Record<string, string> = {
@@ -49,18 +56,18 @@ function character(accepts: (found: string) => boolean): Step {
 
 const className = /\\.|\[:\w+:\]/g;
 const characterOrRange = /\\?(.)(?:-\\?(.))?/gsu;
-const wildcardToken = /^([*?]$|\[.)/;
+const danglingHyphen = /^-|[^\\]-$/;
 
 /** Compiles the text between brackets. Returns undefined if it is invalid. */
 function characterClass(body: string, dialect: Dialect): Step | undefined {
   const isNegated = body.startsWith('^') || (dialect === 'helm' && body.startsWith('!'));
   const members = isNegated ? body.slice(1) : body;
-  if (!members) return undefined;
+  if (!members || (dialect !== 'helm' && danglingHyphen.test(members))) return undefined;
 
-  const expanded = members.replace(className, (name) => namedRanges[name] ?? name);
+  const expanded = dialect === 'go' ? members : members.replace(className, (name) => namedRanges[name] ?? name);
   const ranges: { from: string; to: string }[] = [];
   for (const [, from = '', to = from] of expanded.matchAll(characterOrRange)) {
-    if (from > to) return undefined;
+    if (from > to && dialect !== 'go') return undefined;
     ranges.push({ from, to });
   }
   return character((found) => {
@@ -88,20 +95,18 @@ function sequence(steps: Step[]): Step {
 }
 
 function compile(pattern: string, dialect: Dialect): Step {
-  const syntaxError = () => new Error(`syntax error in pattern: ${pattern}`);
-  const steps = (pattern.match(tokens[dialect]) ?? []).map((token, index, all): Step => {
+  const syntaxError = (hint: string) => new Error(`syntax error in pattern: ${pattern}: ${hint}`);
+  const steps = (pattern.match(tokens[dialect]) ?? []).map((token): Step => {
     const inner = token.slice(1, -1);
     if (token[0] === '*') return star(token);
     if (token === '?') return character((found) => found !== '/');
-    // For compatibility, an unclosed `[` before a wildcard is a literal, and a trailing backslash is ignored.
-    if (dialect === 'docker') {
-      const isLaterWildcard = (other: string, at: number) => at > index && wildcardToken.test(other);
-      if (token === '[' && !all.some(isLaterWildcard)) throw syntaxError();
-      if (token === '\\') return (_, starts) => starts;
+    if (dialect !== 'helm') {
+      if (token === '[') throw syntaxError('close the "[", or write \\[ for the character itself');
+      if (token === '\\') throw syntaxError('remove the last backslash, and separate folders with "/"');
     }
     if (token[0] === '[' && inner) {
       const step = characterClass(inner, dialect);
-      if (!step) throw syntaxError();
+      if (!step) throw syntaxError('write a range as in [a-z], and \\- for a hyphen');
       return step;
     }
     if (token[0] === '{' && token.length > 1) {
@@ -124,4 +129,5 @@ export function compileGlob(pattern: string, dialect: Dialect, orBelow = false):
   };
 }
 
-export const matchesGlob = (pattern: string, path: string): boolean => compileGlob(pattern, 'helm')(path);
+export const matchesGlob = (pattern: string, path: string, dialect: Dialect = 'helm'): boolean =>
+  compileGlob(pattern, dialect)(path);

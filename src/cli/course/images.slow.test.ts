@@ -1,4 +1,4 @@
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -131,6 +131,7 @@ needsPosix('symlinks').test('a build context follows .dockerignore, and stays in
     'web/venv/kept': 'kept',
     'web/run.sh': '#!/bin/sh\r\ntrue\r\n',
   });
+  chmodSync(join(course, 'web/venv/kept'), 0o700);
   symlinkSync(join(root, 'private'), join(course, 'web/venv/python'));
   symlinkSync('../shared', join(course, 'web/lib'));
   symlinkSync('run.sh', join(course, 'web/start'));
@@ -139,9 +140,9 @@ needsPosix('symlinks').test('a build context follows .dockerignore, and stays in
   expect(entries.map(({ header, data }) => [header.name, header.mode, header.linkname ?? data?.toString()])).toEqual([
     ['lib', 0o755, undefined],
     ['lib/a', 0o644, 'shared'],
-    ['run.sh', 0o755, '#!/bin/sh\ntrue\n'],
+    ['run.sh', 0o644, '#!/bin/sh\r\ntrue\r\n'],
     ['start', 0o777, 'run.sh'],
-    ['venv/kept', 0o644, 'kept'],
+    ['venv/kept', 0o755, 'kept'],
   ]);
   symlinkSync(join(root, 'private'), join(course, 'shared/b'));
   expect(() => readContext(course, 'web')).toThrow('outside the course folder');

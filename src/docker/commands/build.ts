@@ -1,5 +1,6 @@
 // docker build: collects the build context and sends it to the daemon.
 
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
 import { array, bool, text } from '../../command/flags.ts';
 import type { BuildOptions } from '../../dockerd/api.ts';
 import { recordBuild } from '../../explain/diagnose/pods/build-sources.ts';
@@ -17,7 +18,7 @@ import { readLogins } from './logins.ts';
 import { checkPlatform, platformFlag } from './platform.ts';
 import { pushImages } from './transfer.ts';
 
-const sourceOf = (path: string, bytes: Uint8Array) => ({ path, text: decodeText(bytes), binary: isBinary(bytes) });
+const sourceOf = (path: string, bytes: Uint8Array) => ({ path, text: decodeText(bytes), bytes });
 
 /** The first of these files that exists. */
 async function readFirst({ io }: Context, paths: string[]) {
@@ -26,18 +27,6 @@ async function readFirst({ io }: Context, paths: string[]) {
     if (content !== undefined) return sourceOf(path, toBytes(content));
   }
   return undefined;
-}
-
-function isScriptOrProgram({ data = new Uint8Array() }: Entry): boolean {
-  const magic = String.fromCharCode(...data.subarray(0, 4));
-  return magic.startsWith('#!') || magic === '\x7fELF';
-}
-
-/** Earlier releases had no modes outside nodes, and made scripts and programs executable. Returns their names. */
-function makeExecutable(entries: Entry[]): string[] {
-  const programs = entries.filter((entry) => entry.header.mode === 0o644 && isScriptOrProgram(entry));
-  for (const { header } of programs) header.mode = 0o755;
-  return programs.map(({ header }) => header.name);
 }
 
 async function readEntry(context: Context, prefix: string, entry: DirectoryEntry): Promise<Entry> {
@@ -81,8 +70,8 @@ const notSource = /\.(?:ya?ml|md|sh|log|tar|out)$|(?:^|\/)(?:\.git|node_modules)
 /** A COPY or ADD from the build context. The group has every operand but the destination. */
 const copyInstruction = /^[ \t]*(?:COPY|ADD)\s+(?!.*--from)(?<operands>.*)\s\S+\s*$/gim;
 const currentDirectory = /(?<=^|\s)\.\/?(?=\s|$)/g;
-/** An operand in the shell form or the JSON form. */
-const copyOperand = /[^\s[\]",]+/g;
+/** An operand in the shell form or the JSON form, without a backslash that continues the line. */
+const copyOperand = /[^\s[\]",\\]+/g;
 /** A build argument whose name suggests a secret, or a URL with a user. */
 const credential = /^\w*(?:pass|secret|token|key|auth|cred)|:\/\/.*@/i;
 
@@ -176,7 +165,12 @@ async function readInputs(context: Context, directory: string) {
   const dockerfile = file === '-' ? await readStdin(context) : await readFirst(context, candidates);
   const entries = directory === '-' ? [] : await readContext(context, directory, dockerfile?.path);
   if (!dockerfile) throw new Error(`failed to read dockerfile: open ${file || names[0]}: no such file or directory`);
-  if (dockerfile.binary) throw new Error('failed to read dockerfile: it is not a text file');
+  if (isBinary(dockerfile.bytes)) throw new Error('failed to read dockerfile: it is not a text file');
+  if (getBOMEncoding(dockerfile.bytes)?.startsWith('utf-16')) {
+    throw new Error(
+      'dockerfile parse error on line 1: unknown instruction: \ufffd\ufffd\nSave the file as UTF-8, not UTF-16.',
+    );
+  }
   return { dockerfile, entries };
 }
 
@@ -222,7 +216,6 @@ export const build: DockerCommand = {
         .map((tag) => newName(context, tag)),
       args: assignments(flags.list('build-arg'), io.environment()),
       labels: assignments(flags.list('label')),
-      madeExecutable: io.node ? [] : makeExecutable(entries),
       target: flags.string('target'),
       noCache: flags.bool('no-cache'),
       pull: flags.bool('pull'),

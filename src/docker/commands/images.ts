@@ -4,8 +4,8 @@ import { localhostPortOf } from '../../api/localhost-service.ts';
 import { bool, text } from '../../command/flags.ts';
 import { humanSize } from '../../command/human-units.ts';
 import { familiarName, type ImageRecord, repositoryOf, shortId } from '../../dockerd/api.ts';
-import { globMatcher } from '../../image-store/patterns.ts';
 import { streamOf } from '../../lib/encoding/bytes.ts';
+import { compileGlob } from '../../lib/glob.ts';
 import {
   type Context,
   type DockerCommand,
@@ -45,7 +45,7 @@ function entriesOf(image: ImageRecord) {
 }
 
 function matchesReference({ name }: { name: string }, pattern: string): boolean {
-  const matches = globMatcher(pattern);
+  const matches = compileGlob(pattern, 'go');
   const spellings = [name, familiarName(name), name.replace(/^localhost\//, '')];
   return spellings.some((spelling) => matches(spelling) || matches(repositoryOf(spelling)));
 }

@@ -1,7 +1,7 @@
 // Explains a failed build from its output, which has the format of BuildKit's plain progress.
 
 import { joinPath } from '../../files/path.ts';
-import { missingCommand } from '../diagnose/containers/runtime-error.ts';
+import { isExecDenied, missingCommand } from '../diagnose/containers/runtime-error.ts';
 import { errorLines } from '../evidence/error-lines.ts';
 import { code } from '../explanation.ts';
 import { type Finding, joinSentences, observed } from '../findings.ts';
@@ -23,6 +23,13 @@ function stepOutput(output: string): string[] {
   const lines = [...output.matchAll(outputLine)].filter(({ groups }) => `#${groups?.step} ` === lastStep);
   return lines.map(({ groups }) => groups?.text?.trim() ?? '');
 }
+
+const notExecutable = (evidence: Observation) =>
+  observed(
+    "The step's program is not executable. COPY keeps the mode that a file has in the build context.",
+    evidence,
+    'Run chmod +x on that file and build again, or copy it with COPY --chmod=755.',
+  );
 
 async function missingInContext(
   reader: DockerReader,
@@ -73,6 +80,7 @@ export async function explainBuild(
     const found = instruction.includes('--from') ? inStage : await missingInContext(reader, path, context, error);
     return { sentence, findings: found ? [found] : [], observations: [error] };
   }
+  if (message.includes('OCI runtime') && isExecDenied(message)) return { sentence, findings: [notExecutable(error)] };
   const exitCode = failedProcess.exec(message)?.groups?.exitCode;
   if (!exitCode) return { sentence, findings: [observed(`The builder reported ${code(message)}.`, error)] };
 
@@ -86,6 +94,7 @@ export async function explainBuild(
   const outcome = `Its command exited with code ${exitCode}${line ? `, and printed ${code(line)}` : ''}.`;
   const program = exitCode === '127' ? missingCommand(printed.join('\n')) : undefined;
   const findings: Finding[] = [];
+  if (exitCode === '126' && /permission denied/i.test(printed.join())) findings.push(notExecutable(evidence));
   if (program) {
     findings.push(
       observed(

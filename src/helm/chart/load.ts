@@ -81,7 +81,7 @@ function isIgnored(rule: string, path: string): boolean {
   return path.split('/').some((part, i, parts) => {
     const subject = glob.includes('/') ? parts.slice(0, i + 1).join('/') : part;
     const applies = !rule.endsWith('/') || i < parts.length - 1;
-    const matches = applies && matchesGlob(glob.replace(/^\//, ''), subject);
+    const matches = applies && matchesGlob(glob.replace(/^\//, ''), subject, 'go');
     return rule.startsWith('!') ? !matches : matches;
   });
 }

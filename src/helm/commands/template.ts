@@ -15,7 +15,7 @@ import { givenValues, installableChart } from './inputs.ts';
 import { installFlags, releaseName, renderRelease } from './prepare.ts';
 
 function fromTemplate(documents: Document[], glob: string): Document[] {
-  const found = documents.filter(({ path }) => matchesGlob(`*/${cleanPath(glob)}`, path));
+  const found = documents.filter(({ path }) => matchesGlob(`*/${cleanPath(glob)}`, path, 'go'));
   if (found.length === 0) throw new Error(`could not find template ${glob} in chart`);
   return found;
 }

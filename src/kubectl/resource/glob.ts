@@ -17,7 +17,7 @@ export async function expandGlob(files: KubectlFiles, glob: string): Promise<str
   for (const directory of directories)
     for (const entry of (await files.list(directory || '.')) ?? []) {
       const name = entry.replace(/\/$/, '');
-      if (matchesGlob(pattern, name)) matches.push(directory + name);
+      if (matchesGlob(pattern, name, 'go')) matches.push(directory + name);
     }
   return matches.sort();
 }

@@ -1,6 +1,6 @@
 // Reads a Dockerfile and its build context from a course folder.
 
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../image-store/file-tree.ts';
 import { ignoreMatcher } from '../../../image-store/patterns.ts';
@@ -15,18 +15,11 @@ export interface BuildContext {
 /** `COPY . .` would publish these, and their changes would rebuild the image. */
 const ignoredByDefault = ['.git', '.DS_Store', '._*', 'Thumbs.db', 'desktop.ini'].map((name) => `**/${name}`);
 
-const headLength = 256;
-const shebangWithCrlf = /^#!.*\r\n/;
-const shebangOrElfMagic = /^(#!|\x7fELF)/;
 const ownerExecuteBit = 0o100;
 
-/** Scripts run even if they were saved on Windows, with CRLF and without a mode. */
-function entryOf(name: string, data: Buffer, mode: number): Entry {
-  const start = data.toString('latin1', 0, headLength);
-  const hasCrlf = shebangWithCrlf.test(start) && !data.includes(0);
-  const content = hasCrlf ? Buffer.from(data.toString('latin1').replaceAll('\r\n', '\n'), 'latin1') : data;
-  const isExecutable = (mode & ownerExecuteBit) !== 0 || shebangOrElfMagic.test(start);
-  return fileEntry(name, content, isExecutable ? 0o755 : 0o644);
+/** Windows has no execute bit, so Docker makes every file of a context executable there. */
+function modeOf({ mode }: Stats): number {
+  return process.platform === 'win32' || mode & ownerExecuteBit ? 0o755 : 0o644;
 }
 
 /** A link within the context stays a link. One to elsewhere in the course is replaced by its target. */
@@ -52,7 +45,7 @@ function readEntries(folder: string, path: string, ignoreLines: string[]): Entry
       } else if (stats.isFile()) {
         size += stats.size;
         checkContextSize(size, entries.length + 1);
-        entries.push(entryOf(name, readFileSync(file), stats.mode));
+        entries.push(fileEntry(name, readFileSync(file), modeOf(stats)));
       } else if (parents.some((parent) => isInside(file, parent)))
         throw new Error(`${path}/${name} links to a folder that contains it`);
       else if (stats.isDirectory()) {

@@ -26,8 +26,8 @@ export function* copyErrors(copied: CopiedPath[], entries: Entry[], ignoreFile: 
   const tree = new FileTree().apply(entries);
   const named = new Set(copied.map(({ path }) => tree.resolve(path)));
   const reported = new Set<string>();
-  for (const { path, exclude, line, hasVariable } of copied) {
-    const sources = attempt(() => findSources(tree, path, { exclude }));
+  for (const { path, exclude, parents, line, hasVariable } of copied) {
+    const sources = attempt(() => findSources(tree, path, { exclude, parents }));
     if (!sources && !hasVariable) {
       yield new DockerfileError(line, `cannot copy ${path}: it is not in this folder, or ${ignoreFile} excludes it`);
       continue;

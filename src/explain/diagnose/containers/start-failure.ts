@@ -7,14 +7,13 @@ import { argvMistake, commandLineOf, useShell } from './command-line.ts';
 import { missingFromMount } from './file-errors.ts';
 import { misplacedProgram, notOnPath } from './missing-files.ts';
 import { mountOver } from './mounts.ts';
-import { innermost, missingExecutable } from './runtime-error.ts';
+import { isExecDenied, missingExecutable } from './runtime-error.ts';
 import type { ContainerView } from './view.ts';
 import { byPlatform, inImage } from './wording.ts';
 
 const shellSyntax = /^(?:cd|source|export|while|for|if|\w+=.*)$/;
 const seccompError = /cannot load seccomp profile "(?<path>.+?)": (?<openFailed>open )?/;
 const mountOverFile = /mount.* to (?:rootfs at )?[`"]\/?(?<file>[^`"]+)[`"].*not a directory/is;
-const execDenied = /exec.*(?:permission denied|not executable)/is;
 
 /** The setting that replaces the image's entrypoint. */
 const entrypointSetting = (view: ContainerView) =>
@@ -123,7 +122,7 @@ async function notExecutable(view: ContainerView): Promise<Finding> {
   const inspected = await view.inspect();
   const program = inspected?.executable?.path ?? argv[0];
   const mount = mountOver(await view.mounts(), program ?? '');
-  let advice = "Add RUN chmod +x for it to the image's Dockerfile";
+  let advice = 'Run chmod +x on its source file or copy it with COPY --chmod=755, and build the image again';
   if (mount?.type === 'projected') advice = 'Give its volume defaultMode: 0755';
   else if (mount) advice = `Run chmod +x on the file in ${mount.source}`;
   // Without an entrypoint of its own, the first word of the spec may be an argument.
@@ -147,5 +146,5 @@ export async function startFailure(view: ContainerView, message: string, error: 
   }
   const file = mountOverFile.exec(message)?.groups?.file;
   if (file) return [await mountMismatch(view, `/${file}`, error)];
-  return execDenied.test(innermost(message)) ? [await notExecutable(view)] : [];
+  return isExecDenied(message) ? [await notExecutable(view)] : [];
 }

@@ -92,7 +92,7 @@ const addResources: Change = async (document, patterns, io) => {
 const removeResources: Change = (document, paths) => {
   const list = listAt(document, 'resources');
   list.items = list.items.filter(
-    (item) => !paths.some((path) => path === String(item) || matchesGlob(path, String(item))),
+    (item) => !paths.some((path) => path === String(item) || matchesGlob(path, String(item), 'go')),
   );
 };
 

@@ -8,12 +8,8 @@ import type { GeneratedDockerfile } from './dockerfile.ts';
 type Image = NonNullable<Outcome['image']>;
 type Verdict = 'same image' | 'both refuse' | 'warning' | 'known difference' | 'a RUN failed' | 'different';
 
-/** The warnings which say that Docker reads an instruction differently. */
-const disagreement = /Docker (refuses|splits|reads)|this trigger will fail|no-break space/;
-
-/** BuildKit finds these mistakes only when it runs the trigger, or builds the stage. */
-const laterRefusal = /in this trigger|a name with a space/;
-const predictsRefusal = (warning: string) => warning.includes('Docker refuses') && !laterRefusal.test(warning);
+/** The warnings about what BuildKit refuses at once, although it is only a trigger or an unused name. */
+const disagreement = /this trigger will fail|no-break space|typographic quote/;
 
 /** Each is stated in docs/docker/build-reference.md. */
 function withKnownDifferences(key: string, value: unknown): unknown {
@@ -47,11 +43,10 @@ export async function compareBuilds(input: GeneratedDockerfile, real: Outcome, o
   if (ours.error) return real.error && (await namesSlip(input, ours)) ? 'both refuse' : 'different';
   const warnings = ours.warnings?.join() ?? '';
   if (!real.image) return disagreement.test(warnings) ? 'warning' : 'different';
-  if (ours.warnings?.some(predictsRefusal)) return 'different';
   if (isDeepStrictEqual(real.image, ours.image)) return 'same image';
 
   const files = withoutSkippedDirectories(real.image, ours);
   const adjusted = JSON.parse(JSON.stringify({ ...real.image, files }, withKnownDifferences));
   if (isDeepStrictEqual(adjusted, ours.image)) return 'known difference';
-  return /Docker reads|no-break space/.test(warnings) ? 'warning' : 'different';
+  return warnings.includes('no-break space') ? 'warning' : 'different';
 }
