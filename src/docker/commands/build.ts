@@ -11,6 +11,7 @@ import { baseName, ignoreMatcher } from '../../image-store/patterns.ts';
 import type { ArchiveFormat } from '../../image-store/save-archive.ts';
 import { collect, concat, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
 import { decodeText, isBinary } from '../../lib/encoding/unicode.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { assignments, type Context, type DockerCommand, newName, readFile, relay, writeArchive } from '../client.ts';
 import { rememberDockerfile } from '../dockerfiles.ts';
@@ -38,6 +39,14 @@ async function readEntry(context: Context, prefix: string, entry: DirectoryEntry
   return fileEntry(name, await readFile(context, prefix + name), mode);
 }
 
+function parseIgnoreFile({ path, text }: { path: string; text: string }): (path: string) => boolean {
+  try {
+    return ignoreMatcher(text.split('\n'));
+  } catch (cause) {
+    throw new Error(`${path}: ${messageOf(cause)}`, { cause });
+  }
+}
+
 async function readContext(context: Context, directory: string, dockerfile = ''): Promise<Entry[]> {
   const root = absolute(directory, context.io.cwd);
   const prefix = root.replace(/\/?$/, '/');
@@ -49,7 +58,7 @@ async function readContext(context: Context, directory: string, dockerfile = '')
   if (context.podman) ignorePaths.push(`${prefix}.containerignore`);
   ignorePaths.push(`${prefix}.dockerignore`);
   const ignoreFile = await readFirst(context, ignorePaths);
-  const isIgnored = ignoreMatcher(ignoreFile?.text.split('\n') ?? []);
+  const isIgnored = ignoreFile ? parseIgnoreFile(ignoreFile) : () => false;
   const included = files.filter(({ name }) => !isIgnored(name));
 
   const entries: Entry[] = [];
