@@ -4,7 +4,7 @@ import { type Heredoc, heredocWords, parseHeredocMarker } from './heredocs.ts';
 import { withHint } from './problems.ts';
 import { jsonArray, jsonElements, splitAssignment, splitFields, splitWords, unquote } from './words.ts';
 
-export interface Flag {
+interface Flag {
   name: string;
   /** Without quotes and escapes. A boolean flag has the value "true" or "false". */
   value: string;
