@@ -1,6 +1,6 @@
 // The manual's search box. Docsify's own plugin ranks by substring matches and cannot wait for its index.
 
-import MiniSearch from 'minisearch';
+import MiniSearch, { type SearchOptions } from 'minisearch';
 import { downloadCurrentJson } from '../../env/download.ts';
 import { attempt } from '../../lib/errors.ts';
 
@@ -24,7 +24,14 @@ async function search(query: string): Promise<(Node | string)[]> {
     loading = undefined;
     return ['The search index could not be downloaded. Check your connection.'];
   }
-  const find = (fuzzy: number) => index.search(query, { prefix: true, fuzzy, boost: { file: 3, title: 3 } });
+  // A page's file name counts only if it is the whole query, as it is for the page's former address.
+  const fileName = query.trim().toLowerCase().replaceAll(' ', '-');
+  const options: SearchOptions = {
+    prefix: true,
+    boost: { file: 0.1, title: 3 },
+    boostDocument: (_id, _term, stored) => (stored?.['file'] === fileName ? 1000 : 1),
+  };
+  const find = (fuzzy: number) => index.search(query, { ...options, fuzzy });
   const exact = find(0);
   const links = (exact.length > 0 ? exact : find(typoTolerance)).map(({ id, title, page, text, terms }) => {
     const score = (sentence: string) => terms.filter((term) => sentence.toLowerCase().includes(term)).length;
