@@ -29,14 +29,10 @@ const deployment: Generator = {
     if (command.length > 0 && images.length > 1)
       throw new CliError('cannot specify multiple --image options and command');
     if (flags.int('replicas') < 0) throw new CliError(`replicas cannot be negative, got ${flags.int('replicas')}`);
-    const used = new Set<string>();
     const containers = images.map((image, index) => {
-      let unique = containerName(image);
-      while (used.has(unique)) unique = `${containerName(image)}-${used.size}`;
-      used.add(unique);
       const port = flags.int('port');
       return {
-        name: unique,
+        name: containerName(image),
         image,
         resources: {},
         ...(command.length > 0 ? { command } : {}),

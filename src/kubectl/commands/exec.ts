@@ -127,11 +127,12 @@ export const attach: Command = {
   ],
   ignoredFlags: { 'detach-keys': 'detach sequences are not supported' },
   async run(context) {
-    if (context.args.length === 0) throw new CliError('at least 1 argument is required for attach');
-    if (context.args.length > 1)
-      throw context.usage(
-        `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${context.args.length}: [${context.args.join(' ')}]`,
+    const { args } = context;
+    if (args.length === 0) throw new CliError('at least 1 argument is required for attach');
+    if (args.length > 2)
+      throw new CliError(
+        `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${args.length}: [${args.join(' ')}]`,
       );
-    return await runSession(context, await podOf(context, context.args[0]), 'attach', []);
+    return await runSession(context, await podOf(context, args.join('/')), 'attach', []);
   },
 };

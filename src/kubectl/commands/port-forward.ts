@@ -10,7 +10,7 @@ import type { Command } from '../cli/command.ts';
 import { throwAll } from '../cli/errors.ts';
 import type { Kube } from '../kube.ts';
 import { at } from '../object.ts';
-import { fetchInfos } from '../resource/builder.ts';
+import { fetchInfos, type Info } from '../resource/builder.ts';
 import { podsOfWorkload } from '../resource/pods.ts';
 import { toStatusError } from '../rest/client.ts';
 
@@ -30,6 +30,24 @@ function containerPort(pod: Pod, name: string): number {
   const found = ports.find((port) => port.name === name);
   if (!found) throw new CliError(`Pod '${pod.metadata.name}' does not have a named port '${name}'`);
   return found.containerPort;
+}
+
+/** Resolves `[LOCAL:]REMOTE`. The local port is 0 if any free one will do, as in `:80`. */
+function resolvePorts(spec: string, pod: Pod, info: Info): { local: number; podPort: number } {
+  const colon = spec.lastIndexOf(':');
+  const remote = spec.slice(colon + 1);
+  let target: number | string = /^\d+$/.test(remote) ? Number(remote) : remote;
+  let servicePort: number | undefined;
+  if (info.resource.kind === 'Service') {
+    const ports = (at(info.object, 'spec', 'ports') ?? []) as unknown as ServicePort[];
+    const found = ports.find((each) => each.port === target || each.name === target);
+    if (!found) throw new CliError(`Service ${info.name} does not have a service port ${remote}`);
+    servicePort = found.port;
+    target = found.targetPort ?? found.port;
+  }
+  const podPort = typeof target === 'number' ? target : containerPort(pod, target);
+  const local = colon < 0 ? (servicePort ?? podPort) : Number(spec.slice(0, colon));
+  return { local, podPort };
 }
 
 const freePort = (ports: ReadonlyMap<number, unknown>): number => {
@@ -102,19 +120,10 @@ export const command: Command = {
       if (await isGone(kube, pod).catch(() => false)) lost.abort();
       return !lost.signal.aborted;
     };
-    for (const spec of args.slice(1)) {
-      const remote = spec.includes(':') ? spec.slice(spec.lastIndexOf(':') + 1) : spec;
-      const local = spec.includes(':') ? spec.slice(0, spec.lastIndexOf(':')) || remote : remote;
-      let port: number | string = /^\d+$/.test(remote) ? Number(remote) : remote;
-      if (info.resource.kind === 'Service') {
-        const ports = (at(info.object, 'spec', 'ports') ?? []) as unknown as ServicePort[];
-        const found = ports.find((each) => each.port === port || each.name === port);
-        if (!found) throw new CliError(`Service ${info.name} does not have a service port ${remote}`);
-        port = found.targetPort ?? found.port;
-      }
-      const podPort = typeof port === 'number' ? port : containerPort(pod, port);
+    const forwards = args.slice(1).map((spec) => resolvePorts(spec, pod, info));
+    for (const { local, podPort } of forwards) {
       if (ports) {
-        const localPort = Number(local) || freePort(ports);
+        const localPort = local || freePort(ports);
         if (ports.has(localPort))
           throw new CliError(
             `unable to listen on any of the requested ports: [{${localPort} ${podPort}}]: address already in use`,

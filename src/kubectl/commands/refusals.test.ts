@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { memoryFiles } from '../../files/memory-files.ts';
 import { runKubectl } from '../index.ts';
 import { podsTerminal } from '../testing/pods-server.ts';
@@ -7,7 +7,7 @@ const manifest = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec: {contain
 const pod = {
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name: 'a', labels: { app: 'a' } },
+  metadata: { name: 'a', namespace: 'default', labels: { app: 'a' } },
   spec: { containers: [{ name: 'a' }] },
 };
 
@@ -40,6 +40,7 @@ test.each([
   ['expose pod a --port=80 -l foo', 'unexpected label spec: foo'],
   ['create ingress x --rule=/=a:80 --annotation=foo', 'annotation foo is invalid and should be in format key=[value]'],
   ['create secret tls x --cert=a.yaml --key=a.yaml', 'tls: failed to find any PEM data in certificate input'],
+  ['attach pod a b', 'expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw 3: [pod a b]'],
   ['set env pod/a A=1 FOO', 'all resources must be specified before environment changes: pod/a A=1 FOO'],
   ['set env pod/a -e FOO', 'unknown environment variable: FOO'],
   ['set selector pod a app!=b', '"!=" is not a valid label selector operator'],
@@ -82,4 +83,19 @@ test('removing a missing key is reported for labels but not for annotations', as
 test('a limit of zero is kept', async () => {
   const { out } = await run('set resources pod a --limits=cpu=0,memory=0 --dry-run=client -o jsonpath={.spec}');
   expect(JSON.parse(out).containers[0].resources).toEqual({ limits: { cpu: '0', memory: '0' } });
+});
+
+test.each(['a', 'pod/a', 'pod a'])('attach %s connects to the pod', async (target) => {
+  const connect = vi.fn(async () => Response.json(pod));
+  await runKubectl(`attach ${target}`, podsTerminal(connect).io);
+  expect(connect).toHaveBeenLastCalledWith(expect.stringContaining('/pods/a/attach?'), expect.anything());
+});
+
+test.each([
+  ['a-2,a,a', 'a-2 a a'],
+  ['a,a', 'a a'],
+  ['registry:5000/team/a:1,b@sha256:0', 'a b'],
+])('create deployment --image=%s names the containers %s', async (images, names) => {
+  const { out } = await run(`create deployment x --image=${images} --dry-run=client -o jsonpath={.spec..name}`);
+  expect(out).toBe(names);
 });
