@@ -31,3 +31,14 @@ test('zones are rate-limited independently; evictions stop when no node is ready
   zones.observe([a, b]);
   expect([zones.allAreGone, zones.takeTurn(a, 60_000)]).toEqual([true, false]);
 });
+
+test.each([
+  { ready: 2, notReady: 3, turns: [false, false, false] },
+  { ready: 40, notReady: 60, turns: [true, false, true] },
+  { ready: 9, notReady: 1, turns: [true, true, true] },
+])('a zone with $ready ready and $notReady other nodes has the turns $turns', ({ ready, notReady, turns }) => {
+  const zones = new Zones();
+  const nodes = Array.from({ length: ready + notReady }, (_, i) => node(`node-${i}`, 'east', i >= notReady));
+  zones.observe(nodes);
+  expect([0, 10_000, 100_000].map((now) => zones.takeTurn(nodes[0]!, now))).toEqual(turns);
+});

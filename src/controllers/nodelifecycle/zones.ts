@@ -59,8 +59,9 @@ export class Zones {
     if (this.allAreGone) return false;
     const key = zoneOf(node);
     const interval = intervalOf(this.#zones.get(key) ?? { ready: 0, notReady: 0 });
-    const lastEviction = this.#lastEviction.get(key) ?? Number.NEGATIVE_INFINITY;
-    if (now < lastEviction + interval) return false;
+    if (interval === Number.POSITIVE_INFINITY) return false;
+    const lastEviction = this.#lastEviction.get(key);
+    if (lastEviction !== undefined && now < lastEviction + interval) return false;
     this.#lastEviction.set(key, now);
     return true;
   }
