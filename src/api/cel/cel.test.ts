@@ -157,6 +157,12 @@ describe('runtime errors', () => {
     ['object.spec.gone', 'error: no such key: gone'],
     ['object.spec.n + "a"', 'error: no such overload'],
     ['9223372036854775807 + 1', 'error: integer overflow'],
+    ['string(uint(1e19))', '10000000000000000000'],
+    ['string(uint(0.5))', '0'],
+    ['uint(-0.5)', 'error: unsigned integer overflow'],
+    ['uint(2e19)', 'error: unsigned integer overflow'],
+    ['uint(0.0 / 0.0)', 'error: unsigned integer overflow'],
+    ['int(1e19)', 'error: integer overflow'],
     ['(1 / 0 == 1) || false', 'error: division by zero'],
   ])('%s', (text, expected) => {
     expect(run(text)).toBe(expected);

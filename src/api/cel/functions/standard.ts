@@ -44,9 +44,14 @@ function modulo(a: bigint, b: bigint): bigint {
   return a % b;
 }
 
-function fromDouble(value: number): bigint {
+function intFromDouble(value: number): bigint {
   if (!Number.isFinite(value) || value >= 2 ** 63 || value <= -(2 ** 63)) throw new CelError('integer overflow');
   return BigInt(Math.trunc(value));
+}
+
+function uintFromDouble(value: number): Uint {
+  if (!Number.isFinite(value) || value < 0) throw new CelError('unsigned integer overflow');
+  return new Uint(BigInt(Math.trunc(value)));
 }
 
 const notConvertible = (type: string) => new CelError(`type conversion error from 'string' to '${type}'`);
@@ -294,13 +299,13 @@ export const standard: Declaration[] = [
   ['type', '(A)type', (value: Value) => new TypeValue(typeName(value))],
   ['int', '(int)int', (a: bigint) => a],
   ['int', '(uint)int', (a: Uint) => int(a.value)],
-  ['int', '(double)int', fromDouble],
+  ['int', '(double)int', intFromDouble],
   ['int', '(string)int', (text: string) => parseInteger(text, 'int')],
   ['int', '(timestamp)int', ({ nanos }: Timestamp) => nanos / 1_000_000_000n],
   ['int', '(duration)int', ({ nanos }: Duration) => nanos],
   ['uint', '(uint)uint', (a: Uint) => a],
   ['uint', '(int)uint', (a: bigint) => new Uint(a)],
-  ['uint', '(double)uint', (a: number) => new Uint(fromDouble(a))],
+  ['uint', '(double)uint', uintFromDouble],
   ['uint', '(string)uint', (text: string) => new Uint(parseInteger(text, 'uint'))],
   ['double', '(double)double', (a: number) => a],
   ['double', '(int)double', Number],
