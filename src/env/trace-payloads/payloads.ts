@@ -99,8 +99,16 @@ type CommitDetail = {
 
 // etcd
 
+/** The message types of etcd/raft, which imports nothing. */
+export type RaftMessageType =
+  | `${'app' | 'heartbeat' | 'vote' | 'preVote' | 'readIndex'}${'' | 'Resp'}`
+  | 'snap'
+  | 'prop'
+  | 'transferLeader'
+  | 'timeoutNow';
+
 export type RaftMessageSummary = {
-  type: string;
+  type: RaftMessageType;
   term: number;
   index?: number;
   logTerm?: number;
