@@ -143,6 +143,8 @@ export const newExpired = (message: string): ApiError => failure(410, 'Expired',
 export const newTooOldResourceVersion = (requested: string | number, oldest: string | number): ApiError =>
   newExpired(`too old resource version: ${requested} (${oldest})`);
 
+export const newTimeout = (message: string): ApiError => failure(504, 'Timeout', `Timeout: ${message}`, {});
+
 /** A resourceVersion that the server has not reached before its timeout (storage.NewTooLargeResourceVersionError). */
 export const newTooLargeResourceVersion = (requested: string | number, current: string | number, retry = 1): ApiError =>
   failure(504, 'Timeout', `Timeout: Too large resource version: ${requested}, current: ${current}`, {

@@ -152,5 +152,7 @@ export class Admission {
       const result = plugin.validate(attributes);
       if (result instanceof Promise) await result;
     }
+    // A webhook may have outlasted the request, whose write must then not be stored.
+    attributes.context.deadline?.throwIfAborted();
   }
 }

@@ -28,6 +28,8 @@ export interface RequestContext {
   parentSpanId: string | undefined;
   /** Warning headers for the response (RFC 7234, code 299). */
   warnings: Set<string>;
+  /** Aborts when the request's `timeout` has passed. */
+  deadline?: AbortSignal;
   /** The flow control classification. Unset before authentication and for long-running requests. */
   flow?: Flow;
   /** Set once the request has passed authorization. */

@@ -23,10 +23,12 @@ export function integerOf(query: URLSearchParams, name: string): number | undefi
 
 const firstDurationTerm = /^[+-]?(?:\d+\.?\d*|\.\d+)(?<unit>[^\d.]*)/;
 
-/** Throws BadRequest if `timeout` is not a duration. Not for long-running requests (filters/request_deadline.go). */
-export function checkTimeout(query: URLSearchParams): void {
+/** `timeout` in ms, or 0 if it is absent. Throws BadRequest if it is not a duration. */
+export function timeoutOf(query: URLSearchParams): number {
   const text = query.get('timeout');
-  if (!text || parseDuration(text) !== undefined) return;
+  if (!text) return 0;
+  const timeout = parseDuration(text);
+  if (timeout !== undefined) return timeout;
   const unit = firstDurationTerm.exec(text)?.groups?.['unit'];
   const shown = JSON.stringify(text);
   let why = `invalid duration ${shown}`;

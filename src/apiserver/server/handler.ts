@@ -18,11 +18,11 @@ import { impersonate } from '../auth/impersonation.ts';
 import { detectBackground } from '../request/background.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
-import { checkTimeout } from '../request/query.ts';
 import { parseRequestInfo, type RequestInfo } from '../request/request-info.ts';
 import { asApiError, errorResponse } from '../request/respond.ts';
 import { loadYaml, usesYaml, yaml } from '../request/yaml.ts';
 import type { Core } from './core.ts';
+import { withDeadline } from './deadline.ts';
 import { serveResource } from './dispatch.ts';
 import { servePath } from './paths.ts';
 
@@ -68,7 +68,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   let response: Response;
   try {
     if (usesYaml(request)) await loadYaml();
-    response = await serve(core, context);
+    response = await (isLongRunning(info) ? serve(core, context) : withDeadline(context, () => serve(core, context)));
   } catch (error) {
     response = errorResponse(error, errorForm(core, context));
     if (context.facts) {
@@ -126,7 +126,6 @@ function errorForm({ catalog }: Core, { request, url, info }: RequestContext): N
 
 async function serve(core: Core, context: RequestContext): Promise<Response> {
   const { info, request } = context;
-  if (!isLongRunning(info)) checkTimeout(context.url.searchParams);
   context.user = await core.authenticator.authenticate(request);
   detectBackground(context);
   context.audit?.authenticated();

@@ -161,6 +161,21 @@ describe('validating webhooks', () => {
     await drop();
   });
 
+  test.each([
+    ['2s', 504],
+    ['6s', 201],
+    ['0s', 201],
+    ['-1s', 201],
+  ])('that take 5 s give a request with timeout=%s the code %i', async (timeout, code) => {
+    const drop = await configure('Validating', webhook('slow'));
+    handlers['slow'] = () => new Promise((resolve) => api.simulation.after(5000, () => resolve({ allowed: true })));
+    const response = api.call('POST', `${configmaps}?timeout=${timeout}`, configmap('deadline'));
+    await api.simulation.run(10_000);
+    expect((await response).code).toBe(code);
+    expect((await api.call('DELETE', `${configmaps}/deadline`)).code).toBe(code === 201 ? 200 : 404);
+    await drop();
+  });
+
   test("are not called when another webhook's matchCondition fails to evaluate", async () => {
     const matchConditions = [{ name: 'odd', expression: "object.data.none == 'x'" }];
     const drop = await configure('Validating', webhook('judge'), webhook('unsure', { matchConditions }));
