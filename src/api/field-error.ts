@@ -51,8 +51,6 @@ export interface FieldError {
   /** The invalid value, if the error shows one. */
   value?: unknown;
   detail: string;
-  /** Only a warning if the object has no other errors. */
-  tolerated?: true;
 }
 export type FieldErrorList = FieldError[];
 
@@ -139,9 +137,6 @@ export const internalError = (at: FieldPath, message: string): FieldError => ({
   field: at.toString(),
   detail: message,
 });
-
-/** For harmless input that upstream rejects and an earlier release accepted. */
-export const tolerate = (error: FieldError): FieldError => ({ ...error, tolerated: true });
 
 /** The message without the field: `Invalid value: "x": must be ...`. */
 export function renderErrorBody(error: FieldError): string {

@@ -46,15 +46,13 @@ test.each([
 test.each([
   [events, 'source=a', 'field label not supported: source'],
   [pods, 'constructor=a', 'field label not supported: constructor'],
+  ['/api/v1/nodes', 'metadata.namespace=', 'field label not supported: metadata.namespace'],
+  [
+    '/apis/apps/v1/replicasets',
+    'status.replicas=0',
+    '"status.replicas" is not a known field selector: only "metadata.name", "metadata.namespace"',
+  ],
   ['/apis/batch/v1/jobs', 'a=b', 'field label "a" not supported for Job'],
 ])('%s?fieldSelector=%s is rejected', async (path, selector, message) => {
   expect((await api.call('GET', `${path}?fieldSelector=${selector}`)).body).toMatchObject({ code: 400, message });
-});
-
-test.each([
-  ['/api/v1/nodes', 'metadata.namespace='],
-  ['/apis/apps/v1/replicasets', 'status.replicas=0'],
-])('%s?fieldSelector=%s, which upstream rejects, gets a warning', async (path, selector) => {
-  const { code, headers } = await api.call('GET', `${path}?fieldSelector=${selector}`);
-  expect([code, headers.get('warning')]).toEqual([200, expect.stringContaining('fails on a real cluster')]);
 });

@@ -138,14 +138,6 @@ test("a DaemonSet's template generation cannot be changed through its status", a
   expect(body.metadata.annotations).toEqual({ 'deprecated.daemonset.template.generation': '1' });
 });
 
-test('a DaemonSet with an empty rollingUpdate can change from OnDelete to RollingUpdate', async () => {
-  const updateStrategy = { type: 'OnDelete', rollingUpdate: {} };
-  const set = await create(apps('daemonsets'), { spec: { ...workload, updateStrategy } });
-  const { body, headers } = await set.patch({ spec: { updateStrategy: { type: 'RollingUpdate' } } });
-  expect(body.spec.updateStrategy.rollingUpdate).toEqual({ maxUnavailable: 1, maxSurge: 0 });
-  expect(headers.get('warning')).toContain('fails on a real cluster');
-});
-
 test("a dropped topology increments an EndpointSlice's generation", async () => {
   const addresses = ['192.0.2.1'];
   const slice = await create(slices, { addressType: 'IPv4', endpoints: [{ addresses }] });
@@ -171,15 +163,26 @@ test.each<[string, string, object, object]>([
     { scheduling: { tolerations: [exists, exists] } },
   ],
   [
+    'spec.updateStrategy.rollingUpdate.maxUnavailable: Required value: cannot be 0 when maxSurge is 0',
+    '/apis/apps/v1/namespaces/default/daemonsets',
+    {
+      spec: {
+        selector: { matchLabels: { a: 'b' } },
+        template: { metadata: { labels: { a: 'b' } }, spec: podSpec },
+        updateStrategy: { type: 'OnDelete', rollingUpdate: {} },
+      },
+    },
+    { spec: { updateStrategy: { type: 'RollingUpdate' } } },
+  ],
+  [
     'metadata.finalizers[0]: Invalid value',
     '/apis/events.k8s.io/v1/namespaces/default/events',
     event,
     { metadata: { finalizers: ['cleanup'] } },
   ],
-])('an error that earlier releases did not report is a warning: %s', async (error, collection, fields, patch) => {
-  const { code, headers } = await (await create(collection, fields)).patch(patch);
-  expect(code).toBe(200);
-  expect(headers.get('warning')).toContain(`fails on a real cluster. ${error}`);
+])('an update is rejected with %s', async (error, collection, fields, patch) => {
+  const { body } = await (await create(collection, fields)).patch(patch);
+  expect(body).toMatchObject({ code: 422, message: expect.stringContaining(error) });
 });
 
 test.each<[string[], string, object, object, string?]>([

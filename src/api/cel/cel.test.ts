@@ -37,7 +37,7 @@ function run(text: string): unknown {
 
 function failure(text: string): string {
   try {
-    compile(text, environment);
+    compile(text, { ...environment, validatesLiterals: true });
   } catch (error) {
     return (error as Error).message;
   }

@@ -80,7 +80,7 @@ export function check(source: string, expr: Expr, environment: Environment): Che
   const { bindings, calls, references } = checker;
   const types = new Map([...checker.types].map(([part, partType]) => [part, finalType(partType, bindings)]));
   const issues =
-    checker.issues.length > 0 ? checker.issues : literalIssues(expr, types, environment.strictLiterals ?? false);
+    checker.issues.length > 0 ? checker.issues : literalIssues(expr, types, environment.validatesLiterals ?? false);
   if (issues.length > 0)
     throw new CompileError(
       source,

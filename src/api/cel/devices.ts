@@ -19,10 +19,10 @@ export const deviceEnvironment: Environment = environmentOf([
   ],
 ]);
 
-/** Compiles a selector, whose type must be bool or dyn. */
-export function compileSelector(expression: string): Result<Compiled> {
+/** Compiles a selector, whose type must be bool or dyn. A `stored` one may have any literals. */
+export function compileSelector(expression: string, { stored = false } = {}): Result<Compiled> {
   try {
-    const { type, ...rest } = compile(expression, deviceEnvironment);
+    const { type, ...rest } = compile(expression, { ...deviceEnvironment, validatesLiterals: !stored });
     if (type.kind === 'bool' || type.kind === 'dyn') return { ok: true, value: { type, ...rest } };
     return { ok: false, error: `must evaluate to bool or the unknown type, not ${formatType(type)}` };
   } catch (error) {

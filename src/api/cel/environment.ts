@@ -22,10 +22,10 @@ export interface Environment {
   variables: ReadonlyMap<string, Type>;
   functions: FunctionTable;
   /**
-   * Also reject literals that mix dyn with other types, and wrong format arguments. Never set for stored expressions,
-   * which earlier releases accepted.
+   * Rejects lists and maps of mixed types, and wrong format arguments. Set when an expression is validated, and not when
+   * it is evaluated, because stored expressions may have them.
    */
-  strictLiterals?: boolean;
+  validatesLiterals?: boolean;
   /** The type of a message that an expression builds ("Object.spec"), or undefined if there is none. */
   structs?: (name: string) => Type | undefined;
 }

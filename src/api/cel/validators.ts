@@ -4,7 +4,7 @@ import { childrenOf, type Expr } from './ast.ts';
 import { FormatArgumentError, replaceClauses } from './functions/format.ts';
 import type { Issue } from './lexer.ts';
 import { regexpProblem } from './regexp.ts';
-import { dynType, formatType, isAssignable, isOptional, type Type } from './types.ts';
+import { dynType, formatType, isOptional, type Type } from './types.ts';
 import { CelError, parseDurationText, parseTimestamp } from './values.ts';
 
 type Types = ReadonlyMap<Expr, Type>;
@@ -21,22 +21,21 @@ export function literalIssues(expr: Expr, types: Types, strict: boolean, inForma
     const callIssues = isFormat && strict ? formatIssues(expr, types) : argumentIssues(expr);
     return [...issues, ...callIssues];
   }
-  if (inFormat) return issues;
-  if (expr.kind === 'list') return [...issues, ...mixedTypes(expr.items, types, strict).slice(0, 1)];
+  if (inFormat || !strict) return issues;
+  if (expr.kind === 'list') return [...issues, ...mixedTypes(expr.items, types).slice(0, 1)];
   if (expr.kind !== 'map') return issues;
   const keys = expr.entries.map(({ key }) => ({ value: key, optional: false }));
-  return [...issues, ...mixedTypes(keys, types, strict), ...mixedTypes(expr.entries, types, strict)];
+  return [...issues, ...mixedTypes(keys, types), ...mixedTypes(expr.entries, types)];
 }
 
-function mixedTypes(elements: readonly { value: Expr; optional: boolean }[], types: Types, strict: boolean): Issue[] {
+function mixedTypes(elements: readonly { value: Expr; optional: boolean }[], types: Types): Issue[] {
   let first: Type | undefined;
   return elements.flatMap(({ value, optional }) => {
     const declared = types.get(value) ?? dynType;
     const type = optional && isOptional(declared) ? (declared.params[0] as Type) : declared;
     first ??= type;
     const [expected, found] = [first, type].map(formatType);
-    const fits = strict ? found === expected : isAssignable(first, type, new Map());
-    return fits ? [] : { at: value.at, message: `expected type '${expected}' but found '${found}'` };
+    return found === expected ? [] : { at: value.at, message: `expected type '${expected}' but found '${found}'` };
   });
 }
 

@@ -3,6 +3,8 @@
 // A selector is a list of terms, all of which must hold. Each resource defines its selectable fields
 // (ToSelectableFields, AddFieldLabelConversionFunc).
 
+import { newBadRequest } from '../status.ts';
+
 interface FieldTerm {
   readonly field: string;
   readonly operator: '=' | '!=';
@@ -85,8 +87,6 @@ const eventFields = (reference: string, reporter: string): Record<string, FieldR
   [reporter]: read('reportingComponent'),
 });
 
-const replicas = { 'status.replicas': read('status.replicas', '0') };
-
 /** Fields beside metadata.name and metadata.namespace, by "plural.group". They are read from the stored version. */
 const extraFields: Record<string, Record<string, FieldReader>> = {
   pods: {
@@ -101,8 +101,7 @@ const extraFields: Record<string, Record<string, FieldReader>> = {
   namespaces: byPath('status.phase'),
   secrets: byPath('type'),
   services: byPath('spec.clusterIP', 'spec.type'),
-  replicationcontrollers: replicas,
-  'replicasets.apps': replicas,
+  replicationcontrollers: { 'status.replicas': read('status.replicas', '0') },
   'jobs.batch': { 'status.successful': read('status.succeeded', '0') },
   'certificatesigningrequests.certificates.k8s.io': byPath('spec.signerName'),
   'resourceslices.resource.k8s.io': byPath('spec.nodeName', 'spec.driver'),
@@ -115,13 +114,6 @@ const extraFields: Record<string, Record<string, FieldReader>> = {
 
 const metadataFields = byPath('metadata.name', 'metadata.namespace');
 
-/** How to read a field that a selector on this resource may name, or undefined for any other field. */
-export function fieldReader(qualifiedResource: string, field: string): FieldReader | undefined {
-  if (Object.hasOwn(metadataFields, field)) return metadataFields[field];
-  const extra = extraFields[qualifiedResource] ?? {};
-  return Object.hasOwn(extra, field) ? extra[field] : undefined;
-}
-
 interface Selected {
   /** "plural.group". */
   name: string;
@@ -129,17 +121,18 @@ interface Selected {
   custom: boolean;
 }
 
-/** Upstream's message if it rejects the field, which it also does for some that have a reader here. */
-export function fieldLabelError({ name, namespaced, custom }: Selected, field: string): string | undefined {
+/** How to read a field that a selector names. Throws BadRequest if the resource does not support it. */
+export function fieldReader({ name, namespaced, custom }: Selected, field: string): FieldReader {
+  // Without a label conversion function, a resource accepts metadata.namespace even if it is cluster-scoped.
+  const hasConversion = custom || Object.hasOwn(extraFields, name);
+  const readers = { ...metadataFields, ...extraFields[name] };
+  if (hasConversion && !namespaced) delete readers['metadata.namespace'];
+  if (Object.hasOwn(readers, field)) return readers[field] as FieldReader;
+
   const quoted = JSON.stringify(field);
-  // Without a label conversion function, even the fields that a kind's storage provides are rejected.
-  const lacksConversion = !custom && (!extraFields[name] || name === 'replicasets.apps');
-  if (lacksConversion)
-    return Object.hasOwn(metadataFields, field)
-      ? undefined
-      : `${quoted} is not a known field selector: only "metadata.name", "metadata.namespace"`;
-  if (fieldReader(name, field) && (namespaced || field !== 'metadata.namespace')) return undefined;
-  if (name === 'jobs.batch') return `field label ${quoted} not supported for Job`;
+  if (!hasConversion)
+    throw newBadRequest(`${quoted} is not a known field selector: only "metadata.name", "metadata.namespace"`);
+  if (name === 'jobs.batch') throw newBadRequest(`field label ${quoted} not supported for Job`);
   const kind = name === 'resourceslices.resource.k8s.io' ? ' for resource.k8s.io/v1, Kind=ResourceSlice' : '';
-  return `field label not supported${kind}: ${field}`;
+  throw newBadRequest(`field label not supported${kind}: ${field}`);
 }

@@ -26,10 +26,15 @@ function environment(scope: Scope): Environment {
   return getOrInsert(environments, key, () => admissionEnvironment(scope));
 }
 
-/** Compiles an expression whose type must be in `wanted` ('any' allows all). */
-export function compileExpression(source: string, scope: Scope, wanted: readonly string[]): Result<Compiled> {
+/** Compiles an expression whose type must be in `wanted` ('any' allows all). A `stored` one may have any literals. */
+export function compileExpression(
+  source: string,
+  scope: Scope,
+  wanted: readonly string[],
+  { stored = false } = {},
+): Result<Compiled> {
   try {
-    const compiled = compile(source, environment(scope));
+    const compiled = compile(source, { ...environment(scope), validatesLiterals: !stored });
     const got = formatType(compiled.type);
     if (wanted.includes('any') || wanted.includes(got)) return { ok: true, value: compiled };
     const shown = wanted.length === 1 ? wanted[0] : `one of [${wanted.join(' ')}]`;
@@ -48,7 +53,7 @@ export interface Prepared {
 }
 
 export function prepare(source: string, scope: Scope, wanted: readonly string[]): Prepared {
-  const compiled = compileExpression(source, scope, wanted);
+  const compiled = compileExpression(source, scope, wanted, { stored: true });
   if (!compiled.ok) return { source, program: undefined, error: `compilation error: ${compiled.error}` };
   return { source, program: compiled.value, error: undefined };
 }

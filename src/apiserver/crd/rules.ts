@@ -42,17 +42,17 @@ export interface CompiledRule {
   usesOldSelf: boolean;
 }
 
-function tryCompile(text: string, self: Type, oldSelf: Type, strictLiterals: boolean): Result<Compiled> {
+function tryCompile(text: string, self: Type, oldSelf: Type, validatesLiterals: boolean): Result<Compiled> {
   try {
     const environment = environmentOf(Object.entries({ self, oldSelf }));
-    return { ok: true, value: compile(text, { ...environment, strictLiterals }) };
+    return { ok: true, value: compile(text, { ...environment, validatesLiterals }) };
   } catch (error) {
     if (error instanceof CompileError) return { ok: false, error: `compilation failed: ${error.message}` };
     throw error;
   }
 }
 
-/** Compiles a rule against the type of its schema node. The literals of a `stored` rule are checked leniently. */
+/** Compiles a rule against the type of its schema node. The literals of a `stored` rule are not validated. */
 export function compileRule(rule: ValidationRule, { type }: SchemaType, stored = false): CompiledRule {
   const out: CompiledRule = {
     rule,

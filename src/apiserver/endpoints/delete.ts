@@ -79,13 +79,7 @@ export async function deleteCollection(
 ): Promise<ListResult> {
   const { resource, registry } = served;
   const listOptions = readListOptions(context.url.searchParams, false);
-  const selection = selectionOf(
-    resource,
-    registry.strategy,
-    listOptions.labelSelector,
-    listOptions.fieldSelector,
-    context.warnings,
-  );
+  const selection = selectionOf(resource, registry.strategy, listOptions.labelSelector, listOptions.fieldSelector);
   const options = await optionsOf(context, served);
   const result = await list(registry, context.info.namespace, selection, listOptions);
   const admit = admitDelete(context, served, admission, options);

@@ -1,9 +1,8 @@
 // Combines the label and field selectors of a list or watch into one predicate.
 
-import { portabilityHint } from '../../api/portability.ts';
-import { type FieldSelector, fieldLabelError, fieldReader, requiresExactMatch } from '../../api/selection/fields.ts';
+import { type FieldSelector, fieldReader, requiresExactMatch } from '../../api/selection/fields.ts';
 import { type Selector, selectorMatches } from '../../api/selection/labels.ts';
-import { newBadRequest, qualifiedResource } from '../../api/status.ts';
+import { qualifiedResource } from '../../api/status.ts';
 import type { KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -26,15 +25,13 @@ export function selectionOf(
   strategy: Strategy,
   labelSelector: Selector,
   fieldSelector: FieldSelector,
-  warnings: Set<string>,
 ): Selection {
   const name = qualifiedResource(resource.groupResource);
   const terms = fieldSelector.map(({ field, operator, value }) => {
     const declared = resource.selectableFields.includes(field);
-    const read = declared ? (object: KubeObject) => strategy.fields?.(object)[field] : fieldReader(name, field);
-    const error = declared ? undefined : fieldLabelError({ ...resource, name }, field);
-    if (!read) throw newBadRequest(error ?? '');
-    if (error) warnings.add(portabilityHint(error));
+    const read = declared
+      ? (object: KubeObject) => strategy.fields?.(object)[field]
+      : fieldReader({ ...resource, name }, field);
     return (object: KubeObject) => (operator === '=' ? read(object) === value : read(object) !== value);
   });
   return {

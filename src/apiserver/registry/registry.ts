@@ -5,8 +5,7 @@
 // recomputed on conflict. A dry run performs every step except the write.
 
 import type { FieldErrorList } from '../../api/field-error.ts';
-import { invalid, path, renderError } from '../../api/field-error.ts';
-import { portabilityHint } from '../../api/portability.ts';
+import { invalid, path } from '../../api/field-error.ts';
 import { blankObject, writeLists } from '../../api/serializer/decode.ts';
 import {
   ApiError,
@@ -32,6 +31,7 @@ import { commitObserver, notePrecondition } from './commit-trace.ts';
 import { type DeletionPlan, planDeletion } from './deletion.ts';
 import { checkPreconditions, type DeleteOptions, uidPrecondition } from './preconditions.ts';
 import type { ResourceInfo } from './resource.ts';
+import { createErrors, updateErrors } from './stored-errors.ts';
 import type { Strategy } from './strategy.ts';
 import { generatedName, keepSystemFields } from './system-fields.ts';
 import { copyField, desiredChanged, equalIgnoringTimestamps, shouldDeleteDuringUpdate } from './update-rules.ts';
@@ -180,10 +180,7 @@ export class Registry {
     writeLists(resource.type, object, true);
     const rollback = await strategy.beginCreate?.(object, context);
     try {
-      this.#throwIfInvalid(object, context, [
-        ...this.#checks.validate(resource, object),
-        ...(strategy.validate?.(object) ?? []),
-      ]);
+      this.#throwIfInvalid(object, createErrors(resource, this.#validateNew(object), context));
       for (const warning of strategy.warnings?.(object, undefined) ?? []) context.warnings.add(warning);
       await options.admit?.(object, undefined);
       strategy.beforeWrite?.(object);
@@ -326,8 +323,8 @@ export class Registry {
         desiredChanged(object, old)
       )
         object.metadata.generation = (old.metadata.generation ?? 0) + 1;
-      this.#throwIfInvalid(object, context, [
-        ...this.#updateErrors(object, old, options.subresource, context),
+      this.#throwIfInvalid(object, [
+        ...this.#validateUpdate(object, old, options.subresource, context),
         ...(subresourceStrategy?.validate?.(object, old, context.warnings) ?? []),
       ]);
       const warn = options.subresource === 'status' ? strategy.statusWarnings : strategy.warnings;
@@ -355,11 +352,18 @@ export class Registry {
     }
   }
 
-  #updateErrors(object: KubeObject, old: KubeObject, subresource: string, context: RequestContext): FieldErrorList {
+  #validateNew(object: KubeObject): FieldErrorList {
+    return [...this.#checks.validate(this.resource, object), ...(this.strategy.validate?.(object) ?? [])];
+  }
+
+  #validateUpdate(object: KubeObject, old: KubeObject, subresource: string, context: RequestContext): FieldErrorList {
     const { strategy, resource } = this;
     if (subresource === '') {
-      const errors = this.#checks.validate(resource, object, old);
-      return [...errors, ...(strategy.validateUpdate?.(object, old, context.warnings) ?? [])];
+      const errors = [
+        ...this.#checks.validate(resource, object, old),
+        ...(strategy.validateUpdate?.(object, old, context.warnings) ?? []),
+      ];
+      return updateErrors(resource, errors, () => this.#validateNew(old));
     }
     if (subresource === 'status') {
       const errors = this.#checks.validate(resource, object, old, 'status');
@@ -368,10 +372,8 @@ export class Registry {
     return validateMetaUpdate(object.metadata, old.metadata);
   }
 
-  #throwIfInvalid(object: KubeObject, context: RequestContext, errors: FieldErrorList): void {
-    if (errors.some(({ tolerated }) => !tolerated))
-      throw newInvalid(this.resource.groupKind, object.metadata.name, errors);
-    for (const error of errors) context.warnings.add(portabilityHint(renderError(error)));
+  #throwIfInvalid(object: KubeObject, errors: FieldErrorList): void {
+    if (errors.length > 0) throw newInvalid(this.resource.groupKind, object.metadata.name, errors);
   }
 
   /**

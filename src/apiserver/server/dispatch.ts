@@ -167,13 +167,7 @@ async function listAll(core: Core, context: RequestContext, served: Served): Pro
   // With resourceVersion "0", the list is served from the watch cache without a request to etcd.
   if (context.background && !options.continue) options.resourceVersion ||= '0';
   const { resource, registry } = served;
-  const selection = selectionOf(
-    resource,
-    registry.strategy,
-    options.labelSelector,
-    options.fieldSelector,
-    context.warnings,
-  );
+  const selection = selectionOf(resource, registry.strategy, options.labelSelector, options.fieldSelector);
   const { namespace } = context.info;
   const unstored = unstoredReaderOf(resource);
   const result = unstored
@@ -219,7 +213,7 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
     clock: core.env.clock,
     registry,
     namespace: context.info.namespace,
-    selection: selectionOf(resource, registry.strategy, options.labelSelector, fieldSelector, context.warnings),
+    selection: selectionOf(resource, registry.strategy, options.labelSelector, fieldSelector),
     options,
     representation: await representationOf(core, served, context, accept),
     signal: context.request.signal,

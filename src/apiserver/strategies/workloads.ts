@@ -1,13 +1,11 @@
 // Strategies for Jobs, CronJobs and the apps group (pkg/registry/batch, pkg/registry/apps).
 
 import type { CronJob, DaemonSet, Job, JobSpec, StatefulSet } from '../../api/generated/types.ts';
-import { portabilityHint } from '../../api/portability.ts';
 import { quantityMilliValue, tryParseQuantity } from '../../api/quantity.ts';
 import { parseInt64 } from '../../api/util/int64.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { KubeObject } from '../object.ts';
 import type { Strategy } from '../registry/strategy.ts';
-import type { RequestContext } from '../request/context.ts';
 import { templateWarnings } from './pod-warnings.ts';
 
 const generation: Strategy = { generation: true };
@@ -107,18 +105,6 @@ function statefulSetWarnings(object: KubeObject, old: KubeObject | undefined): s
   return out;
 }
 
-/** OnDelete stores an empty rollingUpdate as zeros, which upstream rejects after a change to RollingUpdate. */
-function tolerateLeftoverZeros({ spec }: DaemonSet, old: DaemonSet, warnings: RequestContext['warnings']): void {
-  const { type, rollingUpdate } = spec.updateStrategy ?? {};
-  const zeros = { maxUnavailable: 0, maxSurge: 0 };
-  if (type !== 'RollingUpdate' || !rollingUpdate || !deepEqual(rollingUpdate, zeros)) return;
-  if (!deepEqual(old.spec.updateStrategy?.rollingUpdate, zeros)) return;
-  rollingUpdate.maxUnavailable = 1;
-  warnings.add(
-    portabilityHint('spec.updateStrategy.rollingUpdate.maxUnavailable: cannot be 0 when maxSurge is 0; using 1'),
-  );
-}
-
 /** The strategies of the workload resources, by "plural.group". */
 export const workloadStrategies: Record<string, Strategy> = {
   podtemplates: { returnDeletedObject: true, generation: true },
@@ -141,8 +127,7 @@ export const workloadStrategies: Record<string, Strategy> = {
   },
   'daemonsets.apps': {
     ...generation,
-    prepareForUpdate(object, old, context) {
-      tolerateLeftoverZeros(object as unknown as DaemonSet, old as unknown as DaemonSet, context.warnings);
+    prepareForUpdate(object, old) {
       const template = (each: KubeObject) => (each as unknown as DaemonSet).spec.template;
       const before = templateGenerationOf(old);
       setTemplateGeneration(object, deepEqual(template(object), template(old)) ? before : before + 1n);

@@ -39,7 +39,7 @@ export function expressionWarnings(
 
 function problemOf(expression: string, scope: Scope): string | undefined {
   try {
-    compile(expression, admissionEnvironment(scope));
+    compile(expression, { ...admissionEnvironment(scope), validatesLiterals: true });
     return undefined;
   } catch (error) {
     if (error instanceof CompileError) return error.message;

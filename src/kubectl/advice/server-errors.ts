@@ -10,6 +10,7 @@ const subjectOfDetail = /^(?:\S* in body |(?=must ))/;
 
 const nameInBody = /"metadata":\{[^{}]*"name":"(?<name>[^"]+)"/;
 const expectedType = / in body must be of type (?<type>\S+): "/;
+const mixedLiteral = /compilation failed: .*expected type '.+' but found '/;
 
 export interface Refusal {
   message?: string | undefined;
@@ -50,6 +51,8 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): FieldProbl
 /** "Invalid value: -1: must be ..." of spec.replicas as "`replicas` cannot be `-1`: it must be ...". */
 export function explainFieldError(path: string, message: string): string {
   const field = `\`${nameOf(path)}\``;
+  if (mixedLiteral.test(message))
+    return `${field} has a list or map of mixed types. Convert its items to one type, with \`string()\` or \`dyn()\`.`;
   const invalid = invalidValueError.exec(message)?.groups;
   if (invalid) {
     const { literal = '', detail = '' } = invalid;

@@ -5,6 +5,7 @@
 
 import { withDependencies } from '../../addons/registry.ts';
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+import { restoreHeader } from '../../api/endpoints/restore.ts';
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -135,7 +136,12 @@ function setFaults(cluster: RecipeContext['cluster'], { killed, cuts, troubles =
 
 function kubectl(context: RecipeContext, command: readonly string[], manifests: string) {
   const name = 'shared.yaml';
-  const io = { ...context.io, files: { read: async () => manifests, list: async () => [name] } };
+  const fetch: KubectlIo['fetch'] = (path, init) => {
+    const headers = new Headers(init?.headers);
+    headers.set(restoreHeader, 'true');
+    return context.io.fetch(path, { ...init, headers: Object.fromEntries(headers) });
+  };
+  const io = { ...context.io, fetch, files: { read: async () => manifests, list: async () => [name] } };
   return collect((all) => context.kubectlModule.runKubectl([...command, '-f', name], all), io).catch((error) => ({
     exitCode: 1,
     stdout: '',

@@ -4,7 +4,6 @@
 import type { ManagedFieldsEntry, Status } from '../../../src/api/generated/types.ts';
 import { patchTypes } from '../../../src/api/patch/index.ts';
 import type { JsonPatchOperation } from '../../../src/api/patch/json-patch.ts';
-import { portabilityHint } from '../../../src/api/portability.ts';
 import { type Shape, typeSchema } from '../../../src/api/schema/schema.ts';
 import type { KubeObject } from '../../../src/apiserver/object.ts';
 import { deepEqual } from '../../../src/lib/deep-equal.ts';
@@ -181,10 +180,6 @@ const ourChoices: Record<string, Predicate> = {
     difference.path === 'causes' &&
     context.kind === 'PersistentVolumeClaim' &&
     onlyError('real', /^spec: .*\+ +"Requests": null/s)(difference, context),
-  'harmless input that an earlier release accepted gets the error as a warning': ({ path }, { ours, real }) =>
-    path === 'status' &&
-    causesOf(real).length > 0 &&
-    causesOf(real).every(({ field }) => ours.warnings.some((text) => text.includes(portabilityHint(`${field}:`)))),
 };
 
 const known = Object.entries({ ...changedAfter134, ...upstreamFaults, ...ourChoices });

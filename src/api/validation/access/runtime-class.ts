@@ -1,6 +1,6 @@
 // Validation of RuntimeClasses (pkg/apis/node/validation).
 
-import { duplicate, type FieldErrorList, path, tolerate } from '../../field-error.ts';
+import { duplicate, type FieldErrorList, path } from '../../field-error.ts';
 import type { RuntimeClass } from '../../generated/types.ts';
 import { isDns1123Label } from '../../names.ts';
 import { check, immutable, validateLabels } from '../common.ts';
@@ -22,7 +22,7 @@ export function validateRuntimeClass({ handler, overhead, scheduling }: RuntimeC
     const seen = new Set<string>();
     for (const [i, toleration] of (scheduling.tolerations ?? []).entries()) {
       const identity = JSON.stringify({ ...toleration, tolerationSeconds: undefined });
-      if (seen.has(identity)) errors.push(tolerate(duplicate(at.child('tolerations').index(i), toleration)));
+      if (seen.has(identity)) errors.push(duplicate(at.child('tolerations').index(i), toleration));
       seen.add(identity);
     }
   }

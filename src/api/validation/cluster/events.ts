@@ -1,7 +1,7 @@
 // Validation of Events (pkg/apis/core/validation/events.go). Those of events.k8s.io are validated after conversion to
 // the core group, and more strictly.
 
-import { type FieldErrorList, invalid, path, required, tolerate } from '../../field-error.ts';
+import { type FieldErrorList, invalid, path, required } from '../../field-error.ts';
 import type { CoreV1Event } from '../../generated/types.ts';
 import { isDns1123Subdomain, isQualifiedName } from '../../names.ts';
 import { check, immutable, metadataPath, semanticEqual, validateFinalizers } from '../common.ts';
@@ -80,9 +80,8 @@ const immutableFields: readonly [field: keyof CoreV1Event, nameInErrors?: string
 
 /** In events.k8s.io, only an Event's series is mutable. */
 export function validateStrictEventUpdate(event: CoreV1Event, old: CoreV1Event): FieldErrorList {
-  const finalizerErrors: FieldErrorList = [];
-  validateFinalizers(finalizerErrors, event.metadata.finalizers, metadataPath.child('finalizers'));
-  const errors = finalizerErrors.map(tolerate);
+  const errors: FieldErrorList = [];
+  validateFinalizers(errors, event.metadata.finalizers, metadataPath.child('finalizers'));
   if (!semanticEqual(event.series, old.series)) checkSeries(errors, event);
   for (const [field, name = field] of immutableFields) immutable(errors, path(name), event[field], old[field]);
   return errors;

@@ -75,7 +75,7 @@ const compiled = new Map<string, Result<Compiled>>();
 const maxCompiled = 100;
 
 function compiledSelector(expression: string): Result<Compiled> {
-  const selector = compiled.get(expression) ?? compileSelector(expression);
+  const selector = compiled.get(expression) ?? compileSelector(expression, { stored: true });
   compiled.set(expression, selector);
   if (compiled.size > maxCompiled) compiled.delete(compiled.keys().next().value as string);
   return selector;
