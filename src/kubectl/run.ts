@@ -8,7 +8,7 @@ import { interruptedExitCode } from '../lib/exit-codes.ts';
 import { shellSplit } from '../lib/shell-commands.ts';
 import { addonHints } from './advice/addon-hints.ts';
 import { type Command, execute, loadHelp } from './cli/command.ts';
-import { renderError } from './cli/errors.ts';
+import { hintOf, renderError } from './cli/errors.ts';
 import { entryOf, groups, registry } from './commands/registry.ts';
 import type { KubectlIo } from './io.ts';
 import { globalFlags, Kube } from './kube.ts';
@@ -35,6 +35,8 @@ export async function runKubectl(args: string | string[], terminal: KubectlIo): 
     const { text, exitCode } = renderError(error);
     if (exitCode === 0 && !text) return 0;
     io.stderr(text);
+    const correction = hintOf(error);
+    if (correction) io.hint?.(correction);
     await suggestAddons(words, text, io);
     const manifests = io.hint ? manifestsRead(io).filter(({ generated }) => !generated) : [];
     if (manifests.length > 0)

@@ -5,7 +5,11 @@ import { Admission, type AdmissionAttributes, type AdmissionPlugin } from './adm
 
 const of = (group: string, resource: string) => ({ groupResource: { group, resource } }) as ResourceInfo;
 const request = (resource: ResourceInfo) =>
-  ({ resource, object: { kind: 'X', apiVersion: 'v1', metadata: { name: 'x' } } , context: {} }) as AdmissionAttributes;
+  ({
+    resource,
+    object: { kind: 'X', apiVersion: 'v1', metadata: { name: 'x' } },
+    context: {},
+  }) as unknown as AdmissionAttributes;
 
 test('a plugin runs for the resources it lists, by plural and group, or for all if it lists none', async () => {
   const calls: string[] = [];

@@ -13,6 +13,21 @@ export class AggregateCliError extends CliError {
   }
 }
 
+/** The real tool's error, with the correction that the terminal prints below it. */
+export class HintedError extends CliError {
+  readonly hint: string;
+  constructor(message: string, hint: string) {
+    super(message);
+    this.hint = hint;
+  }
+}
+
+/** The hint of an error, or of the one that caused it. */
+export function hintOf(error: unknown): string | undefined {
+  if (error instanceof HintedError) return error.hint;
+  return error instanceof Error ? hintOf(error.cause) : undefined;
+}
+
 interface StatusCause {
   reason?: string;
   message?: string;

@@ -1,5 +1,5 @@
 import { packTar, unpackTar } from 'modern-tar';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { FileError } from '../../files/file-system.ts';
 import { TextFiles } from '../../files/testing/text-files.ts';
 import { concat, toBytes } from '../../lib/encoding/bytes.ts';
@@ -88,10 +88,12 @@ test.each([
   expect(local.keys().length).toBe(3 + Object.keys(files).length);
 });
 
-test.each(['.', 'site'])('the directory %s is refused as the destination of a file', async (directory) => {
+test.each(['.', 'site'])('a file is not downloaded into the directory %s', async (directory) => {
   const { io, seen } = terminal();
-  expect(await runKubectl(`cp p:/tmp/old ${directory}`, io)).toBe(1);
-  expect(seen.err).toContain(`error: open ${directory}: is a directory\nName the file: ${directory}/old\n`);
+  const hint = vi.fn();
+  expect(await runKubectl(`cp p:/tmp/old ${directory}`, { ...io, hint })).toBe(1);
+  expect(seen.err).toContain(`error: open ${directory}: is a directory`);
+  expect(hint).toHaveBeenCalledExactlyOnceWith(`Name the file: ${directory}/old`);
 });
 
 test('a download that cannot be stored fails', async () => {

@@ -7,6 +7,7 @@ import { CliError, PlainError } from '../../command/errors.ts';
 import { bool, int, text } from '../../command/flags.ts';
 import { concat, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
+import { HintedError } from '../cli/errors.ts';
 import { defaultContainer } from '../resource/pods.ts';
 import { runRemote } from '../resource/remote.ts';
 
@@ -108,7 +109,7 @@ async function download(context: CommandContext, from: Place, to: Place): Promis
       io.stderr(`warning: file "${header.name}" is outside target destination, skipping\n`);
     else if (header.type === 'directory') await io.files.mkdir?.(path, { recursive: true });
     else if (relative === '' && (await io.files.list(path))) {
-      throw new CliError(`open ${path}: is a directory\nName the file: ${destination}/${baseName(root)}`);
+      throw new HintedError(`open ${path}: is a directory`, `Name the file: ${destination}/${baseName(root)}`);
     } else await io.files.write(path, data ?? new Uint8Array(), { parents: true });
   }
   await io.files.sync?.();

@@ -6,6 +6,7 @@ import { loadModule } from '../../env/load-module.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
 import { pemBlockError } from '../../lib/tls/pem-blocks.ts';
 import type { CommandContext } from '../cli/command.ts';
+import { HintedError } from '../cli/errors.ts';
 import { appendedHash } from '../kustomize/hash.ts';
 import type { KubeObject } from '../object.ts';
 import { configMapData, readDataSources, secretData, toBase64 } from '../resource/data-sources.ts';
@@ -148,13 +149,11 @@ const secret: Generator = {
         const key = await read('key');
         const pair = { cert: new TextDecoder().decode(cert), key: new TextDecoder().decode(key) };
         const error = pemBlockError(pair.cert, pair.key);
-        // Placeholders in PEM form are harmless, unlike a private key in tls.crt.
-        const isPem = Object.values(pair).every((text) => /-----BEGIN [^-]+-----/.test(text));
-        if (error && (!isPem || pair.cert.includes('PRIVATE KEY-----'))) throw new CliError(error);
+        if (error) throw new CliError(error);
         const problem = (await loadModule(() => import('../../lib/tls/index.ts'))).keyPairError(pair);
         // Other problems may be key types that only Go supports.
-        if (error || problem?.includes('does not match'))
-          kube.io.stderr(`Warning: ${error ?? `tls: ${problem}`}. The real kubectl refuses this pair.\n`);
+        if (problem?.includes('does not match'))
+          throw new HintedError(`tls: ${problem}`, 'Pass the key for which this certificate was issued.');
         return await named(context, {
           apiVersion: 'v1',
           kind: 'Secret',

@@ -7,10 +7,11 @@ import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { AggregateCliError, isNotFound, throwAll } from '../cli/errors.ts';
+import type { Kube } from '../kube.ts';
 import { asJson, type KubeObject, type ListObject } from '../object.ts';
 import { columnsText, parseColumns, parseColumnsFile } from '../print/custom-columns.ts';
 import { machineFormat, outputOf, printFlags, templateFormats, withoutManagedFields } from '../print/printer.ts';
-import { noField, sortByPath } from '../print/sorting.ts';
+import { noField, someHasField, sortByPath } from '../print/sorting.ts';
 import { type Table, TablePrinter } from '../print/table.ts';
 import {
   allNamespacesFlag,
@@ -124,6 +125,16 @@ function printerFor(context: CommandContext, resource: Resource, hasSeveralKinds
   });
 }
 
+const hasRows = ({ table }: { table: Table }) => table.rows.length > 0;
+
+/** As upstream, drops all rows if there are several and none has the field. */
+function sortRows({ io }: Kube, rows: Table['rows'], path: string): Table['rows'] {
+  const objects = rows.map((row) => row.object!);
+  if (rows.length < 2 || someHasField(objects, path)) return sortByPath(rows, path, (row) => row.object!);
+  io.hint?.(`No object has the field ${path}. Correct --sort-by, or leave it out.`);
+  return [];
+}
+
 async function printTables(context: CommandContext, targets: Target[], hasFileErrors: boolean): Promise<unknown[]> {
   const { kube, flags } = context;
   const errors: unknown[] = [];
@@ -139,20 +150,12 @@ async function printTables(context: CommandContext, targets: Target[], hasFileEr
     }
   }
   const hasSeveralKinds = new Set(groups.map((group) => kindPrefix(group.resource))).size > 1;
-  const nonEmptyGroups = groups.filter((group) => group.table.rows.length > 0);
   if (flags.string('sort-by')) {
     // With several targets, upstream looks for the field in the Tables themselves.
-    if (targets.length > 1 && nonEmptyGroups.length > 0) throw new CliError(noField(flags.string('sort-by')));
-    for (const { table } of nonEmptyGroups)
-      table.rows = sortByPath(
-        table.rows,
-        flags.string('sort-by'),
-        (row) => row.object!,
-        (message) => {
-          if (table.rows.length > 1) kube.err(`Warning: ${message}; real kubectl prints "No resources found"\n`);
-        },
-      );
+    if (targets.length > 1 && groups.some(hasRows)) throw new CliError(noField(flags.string('sort-by')));
+    for (const { table } of groups) table.rows = sortRows(kube, table.rows, flags.string('sort-by'));
   }
+  const nonEmptyGroups = groups.filter(hasRows);
   nonEmptyGroups.forEach(({ resource, table }, i) => {
     kube.out(printerFor(context, resource, hasSeveralKinds).print(table));
     if (i < nonEmptyGroups.length - 1 && !flags.bool('no-headers')) kube.out('\n');
@@ -187,7 +190,11 @@ async function printObjects(context: CommandContext, targets: Target[]): Promise
       if (!(flags.bool('ignore-not-found') && isNotFound(error))) errors.push(await readError(kube, target, error));
     }
   }
-  if (flags.string('sort-by')) objects = sortByPath(objects, flags.string('sort-by'), (object) => object);
+  const sortBy = flags.string('sort-by');
+  if (sortBy && objects.length > 0) {
+    if (!someHasField(objects, sortBy)) throw new CliError(noField(sortBy));
+    objects = sortByPath(objects, sortBy, (object) => object);
+  }
   objects = objects.map((object) => withoutManagedFields(object, flags));
   const single = targets.length === 1 && targets[0]!.name !== undefined;
   if (single && objects.length === 0) return errors;

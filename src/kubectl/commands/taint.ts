@@ -16,7 +16,7 @@ const nodePrefix = /^nodes?\//;
 
 const taintPunctuation = /[=:]|-$/;
 
-const nodeTarget = /^(nodes?|no)(\/.*)?$/;
+const nodeTarget = /^(nodes?|no)$/;
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const taintSyntax = /^(?<key>[^=:]+)(?:=(?<value>[^:]*))?(?::(?<effect>.*))?$/;
@@ -73,10 +73,13 @@ export const command: Command = {
     const specs = first < 0 ? [] : args.slice(first);
     if (targets.length === 0) throw new CliError('one or more resources must be specified as <resource> <name>');
     if (specs.length === 0) throw new CliError('at least one taint update is required');
+    if (targets[0]!.includes('/')) {
+      kube.err(`the server doesn't have a resource type "${targets[0]}"\n`);
+      kube.io.hint?.(`Write "${targets[0]!.replace('/', ' ')}", with a space.`);
+      return 1;
+    }
     if (!nodeTarget.test(targets[0]!))
       throw new CliError(`invalid resource type ${targets[0]}, only node types are supported`);
-    if (targets[0]!.includes('/'))
-      kube.err(`Warning: real kubectl refuses ${targets[0]} here; write "${targets[0]!.replace('/', ' ')}"\n`);
     let changes: { taint: Taint; remove: boolean }[];
     try {
       changes = specs.map(parse);

@@ -2,6 +2,7 @@
 
 import { expect, test, vi } from 'vitest';
 import { memoryFiles } from '../../files/memory-files.ts';
+import { hintOf } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import { buildKustomization } from './build.ts';
 
@@ -73,13 +74,6 @@ test.each([
     'omit the target',
     '"annotations":{"b":"c"}',
   ],
-  ['resources: [../pod.yaml]', 'is not in or below', 'nginx'],
-  ['resources: [pod.yaml]\nimages: [{name: nginx, newTag: 1.25}]', 'Write newTag: "1.25"', 'nginx:1.25'],
-  [
-    'resources: [pod.yaml]\npatches: [{patch: "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {hostname: h}}"}]',
-    'add its namespace',
-    'hostname',
-  ],
   [
     'resources: [pod.yaml]\npatches: [{target: {}, patch: "{kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: b, $patch: replace}]}}"}]',
     'ignores the patch',
@@ -89,6 +83,15 @@ test.each([
   const io = ioWith(text);
   expect(JSON.stringify(await buildKustomization(io, 'app'))).toContain(result);
   expect(io.stderr).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(warning));
+});
+
+test.each([
+  ['resources: [../pod.yaml]', 'LoadRestrictionsNone'],
+  ['images: [{name: nginx, newTag: 1.25}]', 'images.newTag in quotes'],
+  ['configMapGenerator: [{name: a, files: [.]}]', 'List each file'],
+  ['resources: [pod.yaml]\npatches: [{patch: "{apiVersion: v1, kind: Pod, metadata: {name: web}}"}]', 'namespace shop'],
+])('refuses %j with a hint', async (text, hint) => {
+  expect(await buildKustomization(ioWith(text), 'app').catch(hintOf)).toContain(hint);
 });
 
 test('LoadRestrictionsNone allows files outside the root', async () => {

@@ -2,7 +2,6 @@
 //
 // Invariant: hashes, name references and vars are resolved once, after the outermost overlay.
 
-import { CliError } from '../../command/errors.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
 import { requireUnicode } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -57,7 +56,7 @@ async function addResource(into: Accumulator, layer: Layer, name: string): Promi
     }
     checkUnique(into.items);
   } catch (error) {
-    throw new Error(`accumulating resources from '${name}': ${messageOf(error)}`);
+    throw new Error(`accumulating resources from '${name}': ${messageOf(error)}`, { cause: error });
   }
 }
 
@@ -102,7 +101,7 @@ async function addDirectory(into: Accumulator, parent: Layer, name: string, kind
   const { items } = into;
   for (const each of [...(given.resources ?? []), ...(given.bases ?? [])]) await addResource(into, layer, each);
   for (const file of given.configurations ?? []) {
-    const added = decode(configuration, readConfig(await loader.text(file), file, loader.warn) ?? {});
+    const added = decode(configuration, readConfig(await loader.text(file), file) ?? {});
     into.fields = mergeConfigurations(into.fields, added);
   }
   for (const args of given.configMapGenerator ?? [])
@@ -137,26 +136,20 @@ export async function buildKustomization(
   target: string,
   { rootOnly = true, order = 'legacy' } = {},
 ): Promise<KubeObject[]> {
-  try {
-    const result = emptyAccumulator();
-    const layer = { loader: createLoader(io, rootOnly), ancestors: [], budget: { layers: maxLayers } };
-    const { sortOptions = { order } } = await addDirectory(result, layer, target);
-    const { items, vars, fields } = result;
-    for (const item of items.filter(({ hashed }) => hashed)) {
-      saveId(item);
-      item.object.metadata.name += `-${await generatedHash(item.object)}`;
-    }
-    checkUnique(items);
-    followNames(items, fields);
-    const unused = resolveVars(items, vars, fields.varReference);
-    if (unused.length > 0) io.stderr(`well-defined vars that were never replaced: ${unused.join(',')}\n`);
-    for (const { object } of items)
-      if (hasLargeInteger(object))
-        layer.loader.warn(
-          `${idText(idOf(object))}: integers above 2^53 are rounded. Real kustomize keeps all 64 bits.`,
-        );
-    return sortObjects(items.flatMap(finish), sortOptions);
-  } catch (error) {
-    throw new CliError(messageOf(error));
+  const result = emptyAccumulator();
+  const layer = { loader: createLoader(io, rootOnly), ancestors: [], budget: { layers: maxLayers } };
+  const { sortOptions = { order } } = await addDirectory(result, layer, target);
+  const { items, vars, fields } = result;
+  for (const item of items.filter(({ hashed }) => hashed)) {
+    saveId(item);
+    item.object.metadata.name += `-${await generatedHash(item.object)}`;
   }
+  checkUnique(items);
+  followNames(items, fields);
+  const unused = resolveVars(items, vars, fields.varReference);
+  if (unused.length > 0) io.stderr(`well-defined vars that were never replaced: ${unused.join(',')}\n`);
+  for (const { object } of items)
+    if (hasLargeInteger(object))
+      layer.loader.warn(`${idText(idOf(object))}: integers above 2^53 are rounded. Real kustomize keeps all 64 bits.`);
+  return sortObjects(items.flatMap(finish), sortOptions);
 }

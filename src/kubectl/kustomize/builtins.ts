@@ -94,6 +94,6 @@ export async function runPlugin(
   try {
     await plugins[field][kind]!(items, config, loader);
   } catch (error) {
-    throw new Error(`${kind} ${metadata.name}: ${messageOf(error)}`);
+    throw new Error(`${kind} ${metadata.name}: ${messageOf(error)}`, { cause: error });
   }
 }

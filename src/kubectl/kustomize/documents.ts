@@ -12,8 +12,6 @@ import { recordStyles } from './styles.ts';
 
 const dateOnly = /^\d{4}-\d\d-\d\d$/;
 
-type Warn = (message: string) => void;
-
 function readEach(
   text: string,
   source: string,
@@ -32,19 +30,9 @@ function readEach(
   }
 }
 
-/** The first document. A numeric `newTag` that loses no digit is accepted with a warning. */
-export const readConfig = (text: string, source: string, warn: Warn): unknown =>
-  readEach(text, source, { uniqueKeys: false }, (document) => {
-    visit(document, {
-      Pair(_, { key, value }) {
-        if (String(key) !== 'newTag' || !isScalar(value) || typeof value.value !== 'number') return;
-        if (String(value.value) !== value.source) return;
-        warn(`real kustomize refuses a number as a tag. Write newTag: "${value.source}"`);
-        value.value = value.source;
-      },
-    });
-    return jsonOfDocument(document);
-  })[0];
+/** The first document. */
+export const readConfig = (text: string, source: string): unknown =>
+  readEach(text, source, { uniqueKeys: false }, (document) => jsonOfDocument(document))[0];
 
 /** Annotations are read as text, except for the null with which a patch deletes one. */
 export const readValues = (text: string, source: string, { isPatch = false } = {}): unknown[] =>

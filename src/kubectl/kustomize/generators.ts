@@ -2,9 +2,10 @@
 
 import { basename } from '../../files/path.ts';
 import { toBytes } from '../../lib/encoding/bytes.ts';
+import { HintedError } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { configMapData, secretData } from '../resource/data-sources.ts';
-import { findItem, type Item, idOf, idText, itemOf } from './item.ts';
+import { findItem, type Item, idOf, idText, itemOf, noMatch } from './item.ts';
 import type { Loader } from './loader.ts';
 import type { GeneratorArgs } from './schema.ts';
 
@@ -35,10 +36,10 @@ async function readData(loader: Loader, { name, env, envs = [], literals = [], f
   for (const source of files) {
     const [key, path] = splitPair(source);
     if (!key || path === '') throw new Error(`invalid file source ${source}, expected [key=]path`);
-    const names = await loader.list(source);
-    if (names) loader.warn(`real kustomize refuses the directory '${source}' in 'files': list each file.`);
-    else add(path ? key : basename(key), await loader.bytes(path ?? key));
-    for (const each of names ?? []) if (!each.endsWith('/')) add(each, await loader.bytes(`${source}/${each}`));
+    const file = path ?? key;
+    if (await loader.list(file))
+      throw new HintedError(`'${file}' must resolve to a file`, "List each file in 'files'.");
+    add(path ? key : basename(key), await loader.bytes(file));
   }
   return data;
 }
@@ -65,11 +66,11 @@ export async function generate(
 ): Promise<void> {
   const { name, namespace, behavior, options = {} } = args;
   if (!name) throw new Error(`a ${kind.toLowerCase()} must have a name`);
-  if (args.type && kind === 'ConfigMap') loader.warn("real kustomize refuses 'type' in a configMapGenerator.");
   const head = { apiVersion: 'v1', kind, metadata: { name, ...(namespace && { namespace }) } };
   const updates = behavior === 'merge' || behavior === 'replace';
-  const existing = findItem(items, idOf(head), updates ? loader.warn : undefined);
-  if (updates && !existing) throw new Error(`id ${idText(idOf(head))} does not exist; cannot merge or replace`);
+  const existing = findItem(items, idOf(head));
+  if (updates && !existing)
+    throw noMatch(`id ${idText(idOf(head))} does not exist; cannot merge or replace`, items, idOf(head));
   if (!updates && existing) throw new Error(`id ${idText(idOf(head))} exists; behavior must be merge or replace`);
 
   const found = await readData(loader, args);

@@ -2,6 +2,7 @@
 
 import { resources } from '../../api/resources.ts';
 import { parseSelector, selectorMatches } from '../../api/selection/labels.ts';
+import { HintedError } from '../cli/errors.ts';
 import { groupVersion, type KubeObject } from '../object.ts';
 import type { Selector } from './schema.ts';
 
@@ -75,18 +76,19 @@ export const hasMetadata = ({ object: { metadata } }: Item, selector: Selector):
   selectorMatches(parseSelector(selector.labelSelector ?? ''), metadata.labels ?? {}) &&
   selectorMatches(parseSelector(selector.annotationSelector ?? ''), metadata.annotations ?? {});
 
-/** The item that a patch or generator names. If it omits a namespace that upstream requires, `warn` is called. */
-export function findItem(items: Item[], id: Id, warn?: (message: string) => void): Item | undefined {
+/** The item that a patch or generator names. */
+export function findItem(items: Item[], id: Id): Item | undefined {
   const named = items.filter((item) => hasId(item, { ...id, namespace: '' }));
   const exact = named.filter((item) => idsOf(item).some((each) => idKey(each) === idKey(id)));
   if (exact.length > 1) throw new Error(`multiple matches for Id ${idText(id)}`);
-  if (exact[0]) return exact[0];
+  return exact[0];
+}
 
-  if (!warn || id.namespace) return undefined;
-  const isUnambiguous = named.length === 1 && idOf(named[0]!.object).group === id.group;
-  if (!isUnambiguous) return undefined;
-  warn(`real kustomize finds no match for ${idText(id)}: add its namespace.`);
-  return named[0];
+/** The error for an item that was not found, with a hint if only its namespace differs. */
+export function noMatch(message: string, items: Item[], id: Id): Error {
+  const namesake = id.name ? items.find((item) => hasId(item, { ...id, namespace: '' })) : undefined;
+  const namespace = namesake?.object.metadata.namespace;
+  return namespace ? new HintedError(message, `Give ${id.name} the namespace ${namespace}.`) : new Error(message);
 }
 
 export function checkUnique(items: Item[]): void {

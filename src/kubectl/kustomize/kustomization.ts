@@ -2,6 +2,7 @@
 
 import { withErrorContext } from '../../lib/errors.ts';
 import { manualUrl } from '../../lib/manual.ts';
+import { HintedError } from '../cli/errors.ts';
 import { readConfig } from './documents.ts';
 import type { Loader } from './loader.ts';
 import { decode, type Kustomization, kustomization } from './schema.ts';
@@ -34,7 +35,7 @@ export async function readKustomization(loader: Loader, expectedKind?: string): 
     );
   }
   const path = `${root}/${name}`;
-  const value = readConfig(await loader.text(name), path, warn);
+  const value = readConfig(await loader.text(name), path);
   if (value === undefined) throw new Error('kustomization.yaml is empty');
   const given = withErrorContext('invalid Kustomization', () => decode(kustomization, value));
   const unsupportedField = given.openapi?.['path'] ? 'openapi' : unsupported.find((key) => given[key]?.length);
@@ -48,9 +49,18 @@ export async function readKustomization(loader: Loader, expectedKind?: string): 
       warn(
         `'${key}' is deprecated. Please use '${successor}' instead.${key === 'vars' ? ' [EXPERIMENTAL]' : ''} Run 'kustomize edit fix' to update your Kustomization automatically.`,
       );
-  const kind = expectedKind ?? (given.kind === 'Component' ? 'Component' : 'Kustomization');
-  const apiVersion = `kustomize.config.k8s.io/${kind === 'Component' ? 'v1alpha1' : 'v1beta1'}`;
-  if ((given.kind || 'Kustomization') !== kind || (given.apiVersion || apiVersion) !== apiVersion)
-    warn(`real kustomize refuses ${path}: it should have kind ${kind} and apiVersion ${apiVersion}.`);
+  checkType(given, root, expectedKind);
   return given;
+}
+
+function checkType({ kind: givenKind, apiVersion }: Kustomization, root: string, expectedKind?: string): void {
+  const kind = givenKind || 'Kustomization';
+  const unreadable = (why: string) => new Error(`Failed to read kustomization file under ${root}:\n${why}`);
+  if (kind !== 'Kustomization' && kind !== 'Component') throw unreadable('kind should be Kustomization or Component');
+  const version = `kustomize.config.k8s.io/${kind === 'Component' ? 'v1alpha1' : 'v1beta1'}`;
+  if (apiVersion && apiVersion !== version) throw unreadable(`apiVersion for ${kind} should be ${version}`);
+  if (!expectedKind || kind === expectedKind) return;
+  throw kind === 'Component'
+    ? new HintedError(`expected kind != 'Component' for path '${root}'`, "List it under 'components'.")
+    : new HintedError(`expected kind 'Component' for path '${root}' but got '${kind}'`, "List it under 'resources'.");
 }

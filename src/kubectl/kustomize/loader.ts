@@ -9,6 +9,7 @@ import { plainLines } from '../../lib/encoding/text.ts';
 import { requireUnicode } from '../../lib/encoding/unicode.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { gitHubRateLimit, parseGitHubRemote, rawContentUrl } from '../../lib/http/github.ts';
+import { HintedError } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 
 const remoteAddress = /^(\w+:\/\/|git[@:])/;
@@ -65,7 +66,7 @@ export interface Loader {
   warn(message: string): void;
 }
 
-/** A loader for the working directory. With `rootOnly`, a file outside its kustomization's directory gets a warning. */
+/** A loader for the working directory. With `rootOnly`, a file outside its kustomization's directory is refused. */
 export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
   const download = downloader(io);
   const warn = (message: string) => io.stderr(`# Warning: ${message}\n`);
@@ -90,8 +91,9 @@ export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
         const content = await io.files.read(locate(name));
         if (content === undefined) return undefined;
         if (rootOnly && isOutside(joinPath('.', name)) && !locate(name).startsWith(`${folder}/`))
-          warn(
-            `security; file '${locate(name)}' is not in or below '${folder}'. Real kustomize refuses it without --load-restrictor LoadRestrictionsNone.`,
+          throw new HintedError(
+            `security; file '${locate(name)}' is not in or below '${folder}'`,
+            'Move the file there, or build with `kubectl kustomize --load-restrictor LoadRestrictionsNone`.',
           );
         return toBytes(content);
       },

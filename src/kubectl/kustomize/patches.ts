@@ -4,9 +4,10 @@ import { applyJsonPatch, parseJsonPatch } from '../../api/patch/json-patch.ts';
 import { groupVersion, resources } from '../../api/resources.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { HintedError } from '../cli/errors.ts';
 import type { KubeObject } from '../object.ts';
 import { flattenList, readConfig, readValues, spellingIn } from './documents.ts';
-import { findItem, hasMetadata, type Item, idOf, idText, namespaceOf, saveId } from './item.ts';
+import { findItem, hasMetadata, type Item, idOf, idText, namespaceOf, noMatch, saveId } from './item.ts';
 import type { Loader } from './loader.ts';
 import { dropEmptyFields, type MergeContext, merge } from './merge.ts';
 import type { Patch, Selector } from './schema.ts';
@@ -79,23 +80,32 @@ export async function applyPatch(items: Item[], loader: Loader, patch: Patch): P
   const text = path ? await loader.text(path) : patch.patch!.trim();
   const values = readValues(text, source, { isPatch: true }).flatMap(flattenList);
   if (values.length === 0) throw new Error(`${source}: the patch is empty`);
-  if (values.length > 1 && target) loader.warn(`${source}: real kustomize refuses several patches with one target.`);
+  if (values.length > 1 && target)
+    throw new HintedError(
+      `Multiple Strategic-Merge Patches in one \`patches\` entry is not allowed to set \`patches.target\` field: ${source}`,
+      'Give each patch an entry of its own.',
+    );
   const context = { warn: loader.warn, spelling: (value: unknown) => spellingIn(text, value) };
   const targetsOf = (value: unknown) => {
     if (target) return items.filter((item) => isTarget(item, target));
     if (Array.isArray(value)) throw new Error(`must specify a target for JSON patch ${source}`);
     const id = idOf(value as KubeObject);
-    const item = id.name && id.kind && findItem(items, id, loader.warn);
+    const item = id.name && id.kind && findItem(items, id);
     if (item) return [item];
-    throw new Error(
+    throw noMatch(
       `no resource matches strategic merge patch "${idText(id)}": no matches for Id ${idText(id)}; failed to find unique target for patch ${idText(id)}`,
+      items,
+      id,
     );
   };
   for (const value of values) {
     if (typeof value !== 'object') throw new Error(`unable to parse SM or JSON patch from ${source}`);
     const { kind, name } = idOf(value as KubeObject);
     if (isObject(value) && target && !(kind && name))
-      loader.warn(`${source}: real kustomize refuses a patch without kind and metadata.name.`);
+      throw new HintedError(
+        `unable to parse SM or JSON patch from ${source}`,
+        'Add kind and metadata.name to the patch. With a target, any name will do.',
+      );
     const { labels, annotations } = (value as Partial<KubeObject>).metadata ?? {};
     const hasNullPair = [labels, annotations].some((pairs) => Object.values<unknown>(pairs ?? {}).includes(null));
     if (target && hasNullPair)
@@ -106,7 +116,7 @@ export async function applyPatch(items: Item[], loader: Loader, patch: Patch): P
       const id = idText(idOf(item.object));
       try {
         if (isObject(value)) patchStrategic(items, item, value, patch, context);
-        else patchJson(item, readConfig(text, source, loader.warn));
+        else patchJson(item, readConfig(text, source));
       } catch (error) {
         throw new Error(`${source}: ${id}: ${messageOf(error)}`);
       }

@@ -100,7 +100,7 @@ export async function applyReplacements(items: Item[], loader: Loader, entries: 
   for (const { path, ...inline } of entries) {
     if (path && (inline.source || inline.targets))
       throw new CliError('cannot specify both path and inline replacement');
-    const values = path ? [readConfig(await loader.text(path), path, loader.warn)].flat() : [inline];
+    const values = path ? [readConfig(await loader.text(path), path)].flat() : [inline];
     for (const value of values) replace(items, decode(replacement, value ?? {}));
   }
 }

@@ -2,6 +2,7 @@
 // an unknown field or a wrong type is an error.
 
 import { isObject } from '../../lib/is-object.ts';
+import { HintedError } from '../cli/errors.ts';
 
 interface Scalars {
   string: string;
@@ -41,7 +42,9 @@ export function decode<S extends Schema>(root: S, document: unknown): Decoded<S>
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, read('string', item, struct, path)]));
     if (typeof schema === 'string' || !('$' in schema) || !isObject(value)) {
       const target = path ? `struct field ${struct}${path}` : 'value';
-      throw new Error(`json: cannot unmarshal ${jsonType(value)} into Go ${target} of type ${goType(schema)}`);
+      const message = `json: cannot unmarshal ${jsonType(value)} into Go ${target} of type ${goType(schema)}`;
+      const lacksQuotes = schema === 'string' && typeof value !== 'object';
+      throw lacksQuotes ? new HintedError(message, `Put the value of ${path.slice(1)} in quotes.`) : new Error(message);
     }
 
     const { $: structName, ...fields } = schema;
@@ -102,7 +105,7 @@ export const patch = {
   target: selector,
   options: { $: 'PatchArgs', allowNameChange: 'bool', allowKindChange: 'bool' },
 } as const;
-export const generator = {
+const configMapGenerator = {
   $: 'GeneratorArgs',
   name: 'string',
   namespace: 'string',
@@ -111,9 +114,9 @@ export const generator = {
   literals: strings,
   envs: strings,
   env: 'string',
-  type: 'string',
   options: generatorOptions,
 } as const;
+export const generator = { ...configMapGenerator, type: 'string' } as const;
 export const replacement = {
   $: 'ReplacementField',
   path: 'string',
@@ -157,7 +160,7 @@ export const kustomization = {
   patches: [patch],
   patchesJson6902: [patch],
   patchesStrategicMerge: strings,
-  configMapGenerator: [generator],
+  configMapGenerator: [configMapGenerator],
   secretGenerator: [generator],
   generatorOptions,
   replacements: [replacement],

@@ -1,7 +1,6 @@
 // --sort-by: sorts by a JSONPath. Numbers, quantities and timestamps compare by value, and missing fields come first.
 
 import { compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
-import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import type { KubeObject } from '../object.ts';
@@ -32,17 +31,11 @@ export function noField(path: string): string {
   return `couldn't find any field with path ${JSON.stringify(expression)} in the list of objects`;
 }
 
-/** `items` in the order of the field at `path`. Throws when no object has it, unless `warn` is given. */
-export function sortByPath<T>(
-  items: T[],
-  path: string,
-  objectOf: (item: T) => KubeObject,
-  warn?: (message: string) => void,
-): T[] {
+export const someHasField = (objects: KubeObject[], path: string): boolean =>
+  objects.some((object) => findPath(path, asJson(object))[0] !== undefined);
+
+/** `items` in the order of the field at `path`. */
+export function sortByPath<T>(items: T[], path: string, objectOf: (item: T) => KubeObject): T[] {
   const keyed = items.map((item) => ({ item, key: findPath(path, asJson(objectOf(item)))[0] }));
-  if (items.length > 0 && keyed.every(({ key }) => key === undefined)) {
-    if (!warn) throw new CliError(noField(path));
-    warn(noField(path));
-  }
   return keyed.sort((a, b) => compare(a.key, b.key)).map(({ item }) => item);
 }

@@ -108,7 +108,7 @@ export const workflows: Record<string, Step[]> = {
     'create -f both -l app=other',
     'apply -f both -l app=web',
     { line: 'get -f mixed.json', error: 'no matches for kind "Boat"' },
-    { line: 'get cm --sort-by=.missing', warning: "couldn't find any field" },
+    'get cm --sort-by=.missing',
     { line: 'get -f both --field-selector=metadata.name=a', warning: '--field-selector is ignored' },
     { line: 'get --raw /api/v1/configmaps -l app=web', warning: '--selector is ignored' },
     'label -f both -l app=other x=y',
@@ -160,7 +160,7 @@ export const workflows: Record<string, Step[]> = {
   ],
   'workflow: a drain that times out': [
     'apply -f account.yaml -f node.json',
-    { line: 'taint node/worker a:NoSchedule --dry-run=client', warning: 'write "node worker"' },
+    'taint node/worker a:NoSchedule --dry-run=client',
     `run p --image=nginx --overrides='{"spec":{"nodeName":"worker"}}'`,
     `patch pod p --subresource=status -p '{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}'`,
     'create pdb p --selector=run=p --min-available=1',

@@ -107,17 +107,17 @@ test('a file that holds no serial number is left alone', async () => {
   expect(files.get('serial')).toBe('notes\n');
 });
 
-test('kubectl warns about the key of another certificate', async () => {
+test('kubectl refuses the key of another certificate', async () => {
   const line = 'openssl genrsa -out new.key; kubectl create secret tls t --cert ca.crt --key new.key --dry-run=client';
-  expect(await run(line)).toContain('Warning: tls: private key does not match public key');
+  expect(await run(line)).toContain('error: tls: private key does not match public key');
 });
 
 test.each([
   ['other ca.crt', 'failed to find "CERTIFICATE" PEM block'],
   ['ca.crt ca.crt', 'found a certificate rather than a key'],
   ['ca.crt other', 'failed to find PEM block with type ending in "PRIVATE KEY"'],
-])('kubectl only warns about the PEM blocks of %s', async (files, message) => {
+])('kubectl refuses the PEM blocks of %s', async (files, message) => {
   const line = `echo '-----BEGIN X----- -----END X-----' > other; set -- ${files}
     kubectl create secret tls t --cert $1 --key $2 --dry-run=client`;
-  expect(await run(line)).toContain(`Warning: tls: ${message}`);
+  expect(await run(line)).toContain(`error: tls: ${message}`);
 });
