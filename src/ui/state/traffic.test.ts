@@ -1,19 +1,18 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { RaftMessageType } from '../../env/trace-payloads/payloads.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import type { TraceLog } from '../../trace/log.ts';
 import { Traffic } from './traffic.svelte.ts';
 
-vi.mock('./page-time.ts', () => ({ batchUpdate: (update: () => void) => update(), later: () => () => {} }));
-
-test.each<[RaftMessageType, number]>([
-  ['heartbeat', 0],
-  ['heartbeatResp', 0],
-  ['app', 1],
-  ['vote', 1],
-])('the Raft message %s is drawn as %i signals', (type, count) => {
+test.each<[RaftMessageType, string[]]>([
+  ['heartbeat', ['etcd-1 etcd-2']],
+  ['heartbeatResp', ['etcd-1 etcd-2']],
+  ['app', []],
+  ['vote', []],
+])('the Raft message %s only highlights the links %j', (type, links) => {
   const traffic = new Traffic();
   const event = { gate: 'raft send', component: 'etcd-1', detail: { type, to: 'etcd-2' } } as TraceEvent;
   traffic.draw([event], {} as TraceLog, { leader: undefined, members: [] });
-  expect(traffic.signals).toHaveLength(count);
+  traffic.pulse();
+  expect([...traffic.beats]).toEqual(links);
 });
