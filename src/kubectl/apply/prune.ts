@@ -22,7 +22,7 @@ const clusterScopedKinds = ['v1/Namespace', 'v1/PersistentVolume'];
 
 /** The kinds to prune. Throws for an invalid --prune-allowlist. */
 export async function prunedKinds({ kube, flags }: CommandContext): Promise<Resource[]> {
-  const allowlist = [...flags.list('prune-allowlist'), ...flags.list('prune-whitelist')];
+  const allowlist = flags.list('prune-allowlist');
   const warning =
     'Deprecated: kubectl apply will no longer prune non-namespaced resources by default when used with the --namespace flag in a future release. To preserve the current behaviour, list the resources you want to target explicitly in the --prune-allowlist flag.';
   if (allowlist.length === 0) kube.err(`${klog(kube.io.clock, 'W', 'prune.go:71', warning)}\n`);

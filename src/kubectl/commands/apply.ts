@@ -1,7 +1,7 @@
 // kubectl apply, client-side by default or with --server-side.
 
 import { CliError } from '../../command/errors.ts';
-import { array, bool, type Flags, strings, text } from '../../command/flags.ts';
+import { array, bool, type Flags, text } from '../../command/flags.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type ApplyTarget, applyClientSide } from '../apply/client-side.ts';
 import { migrateToServerSide } from '../apply/migrate.ts';
@@ -184,9 +184,6 @@ export const command: Command = {
     bool('prune', 'Delete previously applied objects that are no longer in the files. Requires -l or --all.'),
     bool('all', 'Select all objects for --prune.'),
     array('prune-allowlist', 'Kinds that --prune may delete.'),
-    strings('prune-whitelist', 'Deprecated alias of --prune-allowlist.', {
-      deprecated: 'Use --prune-allowlist instead.',
-    }),
     ...deletionFlags,
     text('subresource', 'Apply to this subresource; only with --server-side.'),
   ],
