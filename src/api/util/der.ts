@@ -1,5 +1,5 @@
 // Reads enough ASN.1 DER (X.690) to inspect certificates and CSRs. asn1js would add 17 kB gzipped to both the API
-// server and the controller manager, which exceeds their size budget.
+// server and the controller manager, on every first visit: validation is synchronous, so it could not load it lazily.
 
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 

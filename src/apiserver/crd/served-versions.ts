@@ -6,8 +6,8 @@ import type { Subresource } from '../../api/resources.ts';
 import { type GroupResource, newMethodNotSupported } from '../../api/status.ts';
 import type { Cell, ColumnDefinition, Columns } from '../../api/tables/index.ts';
 import { parseTime, translateTimestampSince } from '../../api/time.ts';
+import { compareApiVersions } from '../../api/util/compare-api-versions.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
-import { compareVersions } from '../discovery/discovery.ts';
 import { deepCopy, type KubeObject } from '../object.ts';
 import { apiVersionOf, type ResourceInfo } from '../registry/resource.ts';
 import type { Strategy } from '../registry/strategy.ts';
@@ -71,9 +71,9 @@ export interface VersionedResource {
 /** The deprecation warning, which suggests a newer version if there is one (defaultDeprecationWarning). */
 function deprecationOf({ group, names, versions }: CustomResourceDefinition['spec'], version: string): string {
   const [better] = versions
-    .filter(({ name, served, deprecated }) => served && !deprecated && compareVersions(name, version) < 0)
+    .filter(({ name, served, deprecated }) => served && !deprecated && compareApiVersions(name, version) < 0)
     .map(({ name }) => name)
-    .sort(compareVersions);
+    .sort(compareApiVersions);
   const what = (name: string) => `${apiVersionOf(group, name)} ${names.kind}`;
   return `${what(version)} is deprecated${better === undefined ? '' : `; use ${what(better)}`}`;
 }

@@ -1,5 +1,6 @@
 // API discovery, both legacy (one document per group version) and aggregated (apidiscovery.k8s.io/v2).
 
+import { compareApiVersions } from '../../api/util/compare-api-versions.ts';
 import { withCrypto } from '../../env/crypto.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
 import { getOrInsert } from '../../lib/maps.ts';
@@ -28,26 +29,6 @@ interface GroupVersions {
   versions: Map<string, Listed[]>;
 }
 
-const versionPattern = /^v(?<major>\d+)(?:(?<stage>alpha|beta)(?<minor>\d+))?$/;
-const stages = ['alpha', 'beta', 'ga'];
-
-function parseVersion(text: string) {
-  const parts = versionPattern.exec(text)?.groups;
-  if (!parts) return undefined;
-  const { major, stage = 'ga', minor = '0' } = parts;
-  return { stability: stages.indexOf(stage), major: Number(major), minor: Number(minor) };
-}
-
-// Higher versions first: GA, then beta, then alpha (apimachinery/pkg/version.CompareKubeAwareVersionStrings).
-export function compareVersions(a: string, b: string): number {
-  const left = parseVersion(a);
-  const right = parseVersion(b);
-  if (left && right) return right.stability - left.stability || right.major - left.major || right.minor - left.minor;
-  if (left) return -1;
-  if (right) return 1;
-  return a < b ? -1 : 1;
-}
-
 const byResourceName = (a: Listed, b: Listed) => (a.resource < b.resource ? -1 : 1);
 
 function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
@@ -71,7 +52,7 @@ function groups({ catalog, remoteApis }: Sources): GroupVersions[] {
     );
   }
   for (const entry of found.values())
-    entry.versions = new Map([...entry.versions].sort(([a], [b]) => compareVersions(a, b)));
+    entry.versions = new Map([...entry.versions].sort(([a], [b]) => compareApiVersions(a, b)));
   return [...found.values()];
 }
 

@@ -183,7 +183,8 @@ export class ControlPlaneNode {
       const manifest = decode(await this.#files.read(`${manifestsDir}/${component}.yaml`));
       versions.push(...releases.filter((release) => manifest?.includes(`${component}:${release}\n`)));
     }
-    const median = versions.sort()[Math.floor(versions.length / 2)];
+    versions.sort((a, b) => releases.indexOf(a) - releases.indexOf(b));
+    const median = versions[Math.floor(versions.length / 2)];
     return median ?? installedVersion(this.#files, this.#plan.config, 'kubelet');
   }
 

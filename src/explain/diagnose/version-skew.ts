@@ -2,6 +2,7 @@
 
 import { isDockerNode } from '../../api/docker-nodes.ts';
 import type { Node, Pod } from '../../api/generated/types.ts';
+import { compareReleases } from '../../api/util/compare-releases.ts';
 import type { NodeServicesReport } from '../../kubelet/service/report.ts';
 import { type Finding, observed } from '../findings.ts';
 import { field } from '../observation.ts';
@@ -20,7 +21,6 @@ export const describeVersionGap = (cluster: string, wanted: string): string =>
     ? `kubeadm was older than ${wanted}, and cannot set up a version newer than its own.`
     : `The control plane is at ${cluster}, so ${wanted} skips v1.${minorOf(cluster) + 1}. A control plane is upgraded one minor version at a time, because only adjacent versions of the API server are guaranteed to read each other's stored objects.`;
 
-const compareVersions = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 const imageOf = ({ spec }: Pod) => spec.containers[0]?.image ?? '';
 const versionOf = (server: Pod) => minorVersion.exec(imageOf(server))?.[0] ?? '';
 const imageField = (server: Pod) => field(server, 'spec.containers[kube-apiserver].image', imageOf(server));
@@ -32,7 +32,7 @@ const apiServersAmong = (pods: readonly Pod[]) =>
       ({ metadata }) => metadata.namespace === 'kube-system' && metadata.labels?.['component'] === 'kube-apiserver',
     )
     .filter(versionOf)
-    .sort((a, b) => compareVersions(versionOf(a), versionOf(b)));
+    .sort((a, b) => compareReleases(versionOf(a), versionOf(b)));
 
 function kubeletAhead(node: Node, kubelet: string, server: Pod): Finding {
   const minor = minorOf(versionOf(server));
@@ -106,13 +106,13 @@ export function versionFindings(node: Node, pods: readonly Pod[], packages: Node
   const found: Finding[] = [];
   if (minorOf(kubelet) > minorOf(versionOf(oldest))) found.push(kubeletAhead(node, kubelet, oldest));
   const own = servers.find(({ spec }) => spec.nodeName === node.metadata.name);
-  if (own && packages && compareVersions(packages.kubeadm, versionOf(own)) > 0) {
+  if (own && packages && compareReleases(packages.kubeadm, versionOf(own)) > 0) {
     const isFirst = !servers.some((server) => versionOf(server) === packages.kubeadm);
     found.push(upgradeNotApplied(node, packages.kubeadm, own, isFirst));
   }
   // An installed package that only lacks a restart is reported with the node's services.
   const installed = packages?.kubelet ?? kubelet;
-  const isBehind = installed === kubelet && compareVersions(kubelet, versionOf(oldest)) < 0;
+  const isBehind = installed === kubelet && compareReleases(kubelet, versionOf(oldest)) < 0;
   // A Docker node has no packages to upgrade.
   if (!isBehind || isDockerNode(node)) return found;
   // An older kubelet works, so a change that is not in effect ranks higher.

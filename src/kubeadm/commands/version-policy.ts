@@ -1,6 +1,7 @@
 // The version skew rules that kubeadm enforces. Upstream: cmd/kubeadm/app/phases/upgrade/policy.go.
 
 import type { Node } from '../../api/generated/types.ts';
+import { compareReleases } from '../../api/util/compare-releases.ts';
 import { availableReleases, readSources } from '../../cluster/systemd/package-sources.ts';
 import { sourcesFile } from '../../cluster/systemd/packages.ts';
 import { describeVersionGap, maxKubeletSkew } from '../../explain/diagnose/version-skew.ts';
@@ -12,7 +13,7 @@ import type { CommandContext } from '../../kubectl/cli/command.ts';
 import { installedPackage, minorOf, releases } from '../files/versions.ts';
 import { requireNode, requirePreset } from './host.ts';
 
-export const isNewer = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) > 0;
+export const isNewer = (a: string, b: string): boolean => compareReleases(a, b) > 0;
 
 export const latestOf = (minor: number) => releases.findLast((release) => minorOf(release) === minor);
 

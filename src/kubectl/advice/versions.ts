@@ -1,6 +1,7 @@
 // Infers the intended built-in kind despite wrong capitalization, a wrong group or a removed API version.
 
 import { groupVersion, type Resource, resources } from '../../api/resources.ts';
+import { compareApiVersions } from '../../api/util/compare-api-versions.ts';
 import { closest } from './finding.ts';
 
 /** The release that removed each version, by "apiVersion" or "apiVersion Kind". */
@@ -39,7 +40,7 @@ const byKind = (kind: string) => kinds.filter((resource) => resource.kind === ki
 const groupOf = (apiVersion: string) => (apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '');
 
 const newest = (versions: Resource[]): Resource | undefined =>
-  versions.toSorted((a, b) => (a.version < b.version ? 1 : -1))[0];
+  versions.toSorted((a, b) => compareApiVersions(a.version, b.version))[0];
 
 export interface Meant {
   resource?: Resource | undefined;

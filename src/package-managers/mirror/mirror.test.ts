@@ -127,6 +127,20 @@ describe('Python packages', () => {
     });
   });
 
+  test.each([
+    ['2.0rc1', '2.0'],
+    ['2.0.post1', '2.1'],
+    ['2.0.1', '2.1'],
+    ['latest', '3.0'],
+    ['2.0.0', undefined],
+    ['v2', undefined],
+  ])('a pin of %s is compared as in PEP 440, and replaced by %s', async (pinned, other) => {
+    for (const version of ['2.0', '2.1', '3.0'])
+      registry.addPythonFile(`pure-${version}-py3-none-any.whl`, wheel('a', '1'));
+    const advice = await (await openMirror().get(`/_pypi/pins/pure==${pinned}`)).json();
+    expect(Object.values(advice)).toEqual(other ? [expect.stringContaining(`to pure==${other}`)] : []);
+  });
+
   test("offline, a missing package or version is blamed on that, and the course's packages are the fix", async () => {
     const offline = openMirror({ isolated: true });
     const explanation = /is not bundled, cached or among the course's packages, .*"packages" in course.yaml/;

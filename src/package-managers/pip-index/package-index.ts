@@ -1,5 +1,6 @@
 // The Python index that pip sees: the bundled wheels, and the registry's files for this platform.
 
+import { compare, satisfies, valid } from '@renovatebot/pep440';
 import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { digestOf } from '../../image-store/bundled-registry.ts';
 import type { Bytes } from '../../image-store/file-tree.ts';
@@ -42,14 +43,8 @@ type IndexFile = PythonFile & { bytes?: Bytes; build?(): Promise<Bytes> };
 
 type FindNative = (project: string, client: Client) => Promise<IndexFile | undefined>;
 
-const compareVersions = new Intl.Collator('en', { numeric: true }).compare;
-
-/** `==1.0` also matches 1, 1.00 and 1.0+local. */
-function canonical(version: string): string {
-  const trailingZerosAndLocal = /(\.0+)*(\+.*)?$/;
-  const leadingZeros = /\b0+(?=\d)/g;
-  return version.replace(trailingZerosAndLocal, '').replace(leadingZeros, '');
-}
+/** `other` comes from a pin or a file name, and so may be no version at all. */
+const isNewer = (release: string, other: string) => valid(other) !== null && compare(release, other) > 0;
 
 const sha256 = async (bytes: Bytes) => (await digestOf(bytes)).slice('sha256:'.length);
 
@@ -58,8 +53,8 @@ const releases = (files: PythonFile[]) =>
   files
     .filter((file) => !file.yanked)
     .map(versionOf)
-    .filter((version) => /^[\d.]+$/.test(version))
-    .sort(compareVersions);
+    .filter((version) => /^\d+(\.\d+)*$/.test(version))
+    .sort(compare);
 
 /** Why none of these wheels can be used. */
 const mismatch = (wheels: PythonFile[]) =>
@@ -74,7 +69,7 @@ const withoutWheel = (name: string) =>
 function remedy(name: string, version: string, files: IndexFile[], alternative = ''): string {
   const usable = releases(files.filter(isUsableWheel));
   const newestBundled = releases(files.filter(({ bytes }) => bytes)).at(-1);
-  const nextUsable = usable.find((each) => compareVersions(each, version) > 0);
+  const nextUsable = usable.find((each) => isNewer(each, version));
   const other = newestBundled ?? nextUsable ?? usable.at(-1);
   return other ? `change ${name}==${version} to ${name}==${other}${alternative}` : withoutWheel(name);
 }
@@ -125,7 +120,7 @@ export class PythonIndex {
     const usable = [...new Set(releases(all.filter(isUsableWheel)))];
     const bundled = all.filter(({ bytes }) => bytes);
     return pageOf(name, bundled, (file) => {
-      const newer = usable.filter((version) => compareVersions(version, versionOf(file)) > 0);
+      const newer = usable.filter((version) => isNewer(version, versionOf(file)));
       return `#newer=${newer.join(',')}`;
     });
   }
@@ -145,7 +140,7 @@ export class PythonIndex {
       return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
     }
 
-    const pinned = files.filter((file) => canonical(versionOf(file)) === canonical(version));
+    const pinned = files.filter((file) => satisfies(versionOf(file), `==${version}`));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
     if (pinned.length === 0 && failure) {

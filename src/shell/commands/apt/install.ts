@@ -1,5 +1,6 @@
 // `apt-get install`. It only records the version: a running kubelet keeps its own until it restarts.
 
+import { compareReleases } from '../../../api/util/compare-releases.ts';
 import { availableReleases } from '../../../cluster/systemd/package-sources.ts';
 import {
   debianVersion,
@@ -18,7 +19,7 @@ export async function loadPackages(context: NodeContext) {
   const available = await availableReleases(context.node.files, context.run.io.cluster!.config);
   const all = (await readPackages(context.node.files, context.run.io.cluster!.config)).map((each) => ({
     ...each,
-    versions: [...new Set([...available, each.version])].sort().reverse(),
+    versions: [...new Set([...available, each.version])].sort(compareReleases).reverse(),
   }));
   const named = (name: string) => {
     const found = all.find((each) => each.name === name);
