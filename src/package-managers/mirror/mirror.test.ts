@@ -128,17 +128,26 @@ describe('Python packages', () => {
   });
 
   test.each([
-    ['2.0rc1', '2.0'],
-    ['2.0.post1', '2.1'],
     ['2.0.1', '2.1'],
-    ['latest', '3.0'],
+    ['2..1', '3.0'],
     ['2.0.0', undefined],
-    ['v2', undefined],
+    ['02', undefined],
   ])('a pin of %s is compared as in PEP 440, and replaced by %s', async (pinned, other) => {
     for (const version of ['2.0', '2.1', '3.0'])
       registry.addPythonFile(`pure-${version}-py3-none-any.whl`, wheel('a', '1'));
     const advice = await (await openMirror().get(`/_pypi/pins/pure==${pinned}`)).json();
     expect(Object.values(advice)).toEqual(other ? [expect.stringContaining(`to pure==${other}`)] : []);
+  });
+
+  test.each([
+    ['2.0rc1', '2.0'],
+    ['2.0.post1', '2.1'],
+  ])('the release after %s is %s', async (source, next) => {
+    registry.addPythonFile(`numpy-${source}.tar.gz`, toBytes('source'));
+    for (const version of ['2.0', '2.1']) registry.addPythonFile(`numpy-${version}-py3-none-any.whl`, wheel('a', '1'));
+    const { get, notes } = openMirror();
+    await get(`/_pypi/simple/numpy/numpy-${source}.tar.gz`);
+    expect(await notes()).toContain(`to numpy==${next},`);
   });
 
   test("offline, a missing package or version is blamed on that, and the course's packages are the fix", async () => {

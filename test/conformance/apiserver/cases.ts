@@ -113,7 +113,44 @@ const wrongPods = [
 
 const scoped = '/api/v1/namespaces/scoped';
 
+const policyWith = (expression: string): Call =>
+  post('/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies?dryRun=All', {
+    metadata: { name: 'literals' },
+    spec: {
+      matchConstraints: {
+        resourceRules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
+      },
+      variables: [
+        { name: 'text', expression: "'a'" },
+        { name: 'untyped', expression: 'object.kind' },
+      ],
+      validations: [{ expression: `size(${expression}) > 0` }],
+    },
+  });
+
 export const sessions: Session[] = [
+  {
+    name: 'literals in a policy',
+    calls: [
+      "[object.metadata.name, 'a']",
+      "[string(object.metadata.name), 'a']",
+      "[object.metadata.name, dyn('a')]",
+      "{'a': object.kind, 'b': 'c'}",
+      '[object.a, 1]',
+      '[[], [1]]',
+      "[{'a': 1}, {}]",
+      "[object.a + 'b', 'a']",
+      '[object.a == 1, has(object.b), true]',
+      "[object.?a.orValue(''), 'a']",
+      "[object.a.map(x, x.name), ['a']]",
+      '[object.spec.containers, object.spec.?initContainers.orValue([])]',
+      "[request.name, namespaceObject.metadata.name, variables.text, 'a']",
+      "[variables.untyped, 'a']",
+      "'%d'.format(['a'])",
+      "'%s %d'.format([object.a, object.b])",
+      "'%s %s'.format([object.a, 1])",
+    ].map(policyWith),
+  },
   {
     name: 'an update that moves a pod into the scope of a quota',
     calls: [
