@@ -5,7 +5,7 @@ import { groupVersion, resources } from '../../../src/api/resources.ts';
 import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
-import { type ApiServerPair, type Call, startApiServerPair, warningsOf } from './pair.ts';
+import { type ApiServerPair, type Call, startApiServerPair } from './pair.ts';
 
 const found = hasRealEtcd() ? findApiServer() : { missing: 'there is no etcd (Debian package etcd-server)' };
 
@@ -141,7 +141,7 @@ skipIf(found.missing).describe('field selectors', () => {
   const namesOf = (objects: { metadata: { name?: string } }[]) =>
     objects.map(({ metadata }) => metadata.name ?? '').filter((name) => name.startsWith('selected-'));
 
-  /** The selected names or the error of each server. A selector that only ours accepts must get a warning. */
+  /** The selected names or the error of each server. */
   async function compare(method: string, path: string, selector: string, query = ''): Promise<string[] | string> {
     const call: Call = { method, path: `${path}?fieldSelector=${encodeURIComponent(selector)}${query}` };
     const [ours, real] = await Promise.all(
@@ -151,15 +151,13 @@ skipIf(found.missing).describe('field selectors', () => {
           .split('\n')
           .filter(Boolean)
           .map((line) => JSON.parse(line));
-        const result = response.ok
+        return response.ok
           ? namesOf(lines.flatMap((line) => line.items ?? line.object ?? [])).sort()
           : `${response.status} ${lines[0].message}`;
-        return { result, lenient: warningsOf(response).some((text) => text.includes('real cluster')) };
       }),
     );
-    if (ours?.lenient) expect.soft(real?.result, call.path).toMatch(/^400 /);
-    else expect.soft(ours?.result, `${method} ${call.path}`).toEqual(real?.result);
-    return ours?.result ?? [];
+    expect.soft(ours, `${method} ${call.path}`).toEqual(real);
+    return ours ?? [];
   }
 
   test.each(rows)('select the same objects of $path', async ({ path, objects, terms, unmatched = [] }) => {
