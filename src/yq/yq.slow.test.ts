@@ -28,8 +28,13 @@ test('collects a long list of paths', async () => {
   expect(await run(`yq '[${Array(60).fill('.base.x')}] | length' a.yaml`)).toMatchObject({ stdout: '60\n' });
 });
 
-test.each([String.raw`a: \xe9`, String.raw`\xff\xfea\0:\0 \0\xe9\0`])('-i keeps the letters of %s', async (bytes) => {
-  expect(await run(`printf '${bytes}' > f; yq -i .b=1 f; cat f`)).toMatchObject({ stdout: 'a: é\nb: 1\n' });
+test('-i converts UTF-16, and leaves a file with invalid bytes unchanged', async () => {
+  const edit = (bytes: string, show: string) => run(`printf '${bytes}' > f; yq -i .b=1 f; ${show} f`);
+  expect(await edit(String.raw`\xff\xfea\0:\0 \0\xe9\0`, 'cat')).toMatchObject({ stdout: 'a: é\nb: 1\n' });
+  expect(await edit(String.raw`a: \xe9`, 'xxd -p')).toMatchObject({
+    stdout: '613a20e9\n',
+    stderr: expect.stringContaining("bad file 'f': invalid UTF-8 octet"),
+  });
 });
 
 test('-i keeps anchors and merge keys', async () => {

@@ -38,6 +38,9 @@ test('IDs are matched, resolved, exported, remembered and erased', async ({ page
   await expect(page.getByRole('row', { name: /Alan Turing/ })).toContainText('90% (50% extra time)');
   await button('Export for Moodle or Canvas').click();
   await page.getByLabel('Import into').selectOption('Canvas');
+  const inCodePage = Buffer.from('Name,ID\r\nJürgen Müller,1\r\nAnna Weiß,2\r\n', 'latin1');
+  await open('Open a roster', [{ ...roster, buffer: inCodePage }]);
+  await expect(page.getByText('was read as windows-1252')).toBeVisible();
   await open('Open a roster', [roster]);
   await page.getByLabel('ID column').selectOption('SIS Login ID');
   await expect(page.getByLabel('Kind of ID')).toHaveValue('SIS Login ID');
