@@ -93,7 +93,7 @@ export function createLoader(io: KubectlIo, rootOnly: boolean): Loader {
         if (rootOnly && isOutside(joinPath('.', name)) && !locate(name).startsWith(`${folder}/`))
           throw new HintedError(
             `security; file '${locate(name)}' is not in or below '${folder}'`,
-            'Move the file there, or build with `kubectl kustomize --load-restrictor LoadRestrictionsNone`.',
+            'Move the file there, or build with `--load-restrictor LoadRestrictionsNone` and apply the output.',
           );
         return toBytes(content);
       },

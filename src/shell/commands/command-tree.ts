@@ -3,6 +3,7 @@
 import { findCall } from '../../command/call.ts';
 import { UsageError } from '../../command/errors.ts';
 import type { Command } from '../../kubectl/cli/command.ts';
+import { hintOf } from '../../kubectl/cli/errors.ts';
 import { connect } from '../../kubectl/connect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -53,6 +54,8 @@ export const treeCommand = (tree: CommandTree) =>
       if (io.signal?.aborted) return interruptedExitCode;
       describeFailure(shell, { from: 'tool', error });
       io.stderr(`${tree.errorPrefix}: ${messageOf(error)}\n`);
+      const hint = hintOf(error);
+      if (hint) io.hint?.(hint);
       return 1;
     }
   });

@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { TextFiles } from '../../../files/testing/text-files.ts';
 import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
@@ -75,4 +75,12 @@ test.each([
   const before = files.get(overlay);
   expect(await run(`kustomize ${line}`)).toContain(message);
   expect(files.get(overlay)).toBe(before);
+});
+
+test('a refused kustomization gets a hint', async () => {
+  files.set(overlay, 'resources: [../base/web.yaml]\n');
+  const hint = vi.fn();
+  await (await openShell({})).shell.run('kustomize build /opt/prod', { ...io, hint });
+  expect(seen.err).toContain("security; file '/opt/base/web.yaml' is not in or below '/opt/prod'");
+  expect(hint).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('LoadRestrictionsNone'));
 });
