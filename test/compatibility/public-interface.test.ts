@@ -1,20 +1,18 @@
 // The subcommands, flags and members of window.drydock that the user docs show exist.
 
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { marked } from 'marked';
 import ts from 'typescript';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { manualPages } from '../../scripts/lib/manual.ts';
+import { drydock } from '../../src/cli/commands.ts';
+import { dispatch } from '../../src/cli/dispatch.ts';
+import { findCall } from '../../src/command/call.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
-
-/** Throws if the command fails. */
-const drydock = (...args: string[]) =>
-  execFileSync(process.execPath, ['scripts/drydock.mjs', ...args], { cwd: root, encoding: 'utf8' });
 
 /** The code spans and code blocks. */
 function codeIn(markdown: string): string[] {
@@ -46,8 +44,9 @@ test('subcommands and flags', () => {
 
   const allFlags: string[] = [];
   for (const [subcommand, flags] of shown) {
-    const help = subcommand ? drydock(subcommand, '--help') : drydock('--help');
-    const known = ['--help', ...flagsIn(help)];
+    const call = findCall(drydock, [subcommand]);
+    expect.soft(call.subcommands.join(' ')).toBe(subcommand);
+    const known = call.flags.specs().map(({ name }) => `--${name}`);
     expect.soft(known, `drydock ${subcommand}`).toEqual(expect.arrayContaining(flags));
     allFlags.push(...known);
   }
@@ -83,7 +82,12 @@ test('members of window.drydock', () => {
   expect(members.filter((path) => !path.split('.').reduce(memberOf, global))).toEqual([]);
 });
 
-test('the version', () => {
-  expect(drydock('--version')).toBe(`${manifest.version}\n`);
+test('the command, the lock file and the table of releases have the version in package.json', async () => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  await dispatch(['--version'], new URL(import.meta.url));
+  expect(log).toHaveBeenCalledWith(manifest.version);
   expect(JSON.parse(read('package-lock.json')).version).toBe(manifest.version);
+  const [major, minor] = manifest.version.split('.');
+  expect(read('docs/reference/compatibility.md')).toContain(`\n| ${major}.${minor} |`);
 });
