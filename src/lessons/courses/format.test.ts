@@ -223,3 +223,9 @@ test.each([
 ])('rejects renamed: {%s}', (renamed, problem) => {
   expect(parseCourse(withRenamed(renamed)).errors).toMatchObject([{ problem: expect.stringContaining(problem) }]);
 });
+
+test('accepts a stored strictAsOf, and does not suggest it', () => {
+  expect(parseCourse('title: A\nstrictAsOf: 0.7').errors).toEqual([]);
+  const [error] = parseCourse('title: A\nstrict: true').errors;
+  expect(error?.problem).toMatch(/^unknown key "strict": choose from .*, packages$/);
+});

@@ -74,9 +74,10 @@ const keys = [
   'images',
   'imageMap',
   'packages',
-  // Ignored. `drydock init` of 0.7 wrote it into every course.
-  'strictAsOf',
 ] as const;
+
+/** `drydock init` of 0.7 wrote it into every course. */
+const ignoredKeys = ['strictAsOf'];
 
 const leadingDotOrAnySlash = /^\.|[/\\]/;
 const optionalAssignmentPrefix = /^(assignment-)?/;
@@ -242,7 +243,7 @@ export function parseCourse(text: string): { course?: Course; errors: LessonErro
   const yaml = new YamlReader(text);
   const { errors, warnings, root } = yaml;
   if (errors.length > 0) return { errors };
-  const fields = yaml.fields(root, keys, '"title: Cloud Computing"');
+  const fields = yaml.fields(root, keys, '"title: Cloud Computing"', ignoredKeys);
   if (root.node && !isMap(root.node)) return { errors };
   const format = yaml.string(fields.format) ?? String(courseFormat);
   if (!positiveInteger.test(format)) yaml.fail(fields.format, `format must be ${courseFormat}`);

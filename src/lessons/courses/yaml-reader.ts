@@ -127,12 +127,17 @@ export class YamlReader {
     return this.unique(fields, (each) => `key "${each.name}"`);
   }
 
-  /** A map with fixed keys. */
-  fields<K extends string>(field: Field, keys: readonly K[], example: string): Record<K, Field> {
+  /** A map with fixed keys. Those in `ignored` are accepted, but never suggested. */
+  fields<K extends string>(
+    field: Field,
+    keys: readonly K[],
+    example: string,
+    ignored: readonly string[] = [],
+  ): Record<K, Field> {
     const fields = new Map<string, Field>(keys.map((name) => [name, { name, node: undefined, line: field.line }]));
     for (const pair of this.pairs(field, example)) {
       if (fields.has(pair.name)) fields.set(pair.name, pair);
-      else this.fail(pair, unknownName('key', pair.name, keys));
+      else if (!ignored.includes(pair.name)) this.fail(pair, unknownName('key', pair.name, keys));
     }
     return Object.fromEntries(fields) as Record<K, Field>;
   }
