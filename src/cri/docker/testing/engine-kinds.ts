@@ -13,7 +13,7 @@ export type EngineKind = (typeof engineKinds)[number];
 const sidDirectory = join(cacheDirectory, 'docker-sid');
 const maxAgeMs = 7 * 24 * 60 * 60 * 1000;
 
-export function parseEngineKind(text: string): EngineKind {
+function parseEngineKind(text: string): EngineKind {
   const kind = engineKinds.find((each) => each === text);
   if (!kind) throw new Error(`the test engine must be one of ${engineKinds.join(', ')}, not "${text}"`);
   return kind;
