@@ -12,14 +12,14 @@ import { updateImages } from './lib/image-update.mjs';
 import { renameWhenClosed } from './lib/rename.mjs';
 import { bin, ensureDependencies, ensureGenerated, must, root, run } from './lib/run.mjs';
 
+const words = process.argv.slice(2);
+
 /** Imports a TypeScript module. Needs the dependencies. */
 async function load(entry) {
   await ensureGenerated();
   const { bundle } = await import('./lib/bundle.mjs');
   return import(pathToFileURL(await bundle(entry)).href);
 }
-
-const parseFlags = async () => (await load('src/cli/dispatch.ts')).parseFlags(process.argv.slice(2));
 
 /** npm runs scripts in the repository, whatever the user's directory is. */
 const fromUserDirectory = (path) => resolve(process.env.INIT_CWD ?? '', path);
@@ -35,7 +35,8 @@ async function buildPage(options) {
 /** Resolves to a function that starts the server if that must wait for the images, which a course may build on. */
 async function servePage() {
   const { readPageFlags, servePageFrom } = await load('src/cli/page.ts');
-  const flags = readPageFlags(await parseFlags());
+  const { parsePageFlags } = await load('src/cli/dispatch.ts');
+  const flags = readPageFlags(parsePageFlags(words));
   flags.course &&= fromUserDirectory(flags.course);
   await buildPage();
   const serve = () => servePageFrom(flags.directory ?? join(root, 'dist'), flags, 100);
@@ -98,7 +99,8 @@ async function buildSiteForUp(waitsForAllImages) {
 
 async function up() {
   const { readUpFlags, upFrom } = await load('src/cli/up.ts');
-  const flags = readUpFlags(await parseFlags());
+  const { parseFlags } = await load('src/cli/dispatch.ts');
+  const flags = readUpFlags(parseFlags(words));
   flags.course &&= fromUserDirectory(flags.course);
   await upFrom(flags, () => buildSiteForUp(flags.course !== undefined));
 }
@@ -120,8 +122,8 @@ async function start() {
 }
 
 await ensureDependencies();
-const [command, ...commandArgs] = process.argv.slice(2);
-const asksForHelp = commandArgs.includes('--help') || commandArgs.includes('-h');
-if (command === 'down' || (command === 'up' && asksForHelp)) await load('src/cli/main.ts');
+const [command] = words;
+const onlyPrints = command === 'help' || words.some((word) => ['--help', '-h', '--version'].includes(word));
+if (command === 'down' || onlyPrints) await load('src/cli/main.ts');
 else if (command === 'up') await up().catch(fail);
 else await start();

@@ -28,6 +28,13 @@ export function parseFlags(words: string[]): Flags {
   return call.flags;
 }
 
+/** Refuses a subcommand, whose flags have other defaults. */
+export function parsePageFlags(words: string[]): Flags {
+  const [subcommand] = findCall(drydock, words).subcommands;
+  if (subcommand) throw new CliError(`unexpected argument "${subcommand}"`);
+  return parseFlags(words);
+}
+
 /** Exits the process on an error. A CliError stands for bad usage. */
 export async function dispatch(words: string[], entry: URL): Promise<void> {
   const call = findCall(drydock, words);

@@ -2,10 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseFlags } from './dispatch.ts';
+import { parsePageFlags } from './dispatch.ts';
 import { readPageFlags } from './page.ts';
 
-const read = (words: string[]) => readPageFlags(parseFlags(words));
+const read = (words: string[]) => readPageFlags(parsePageFlags(words));
+
+test('a subcommand is refused, since class would listen on every address', () => {
+  expect(() => read(['--offline', 'class'])).toThrow('unexpected argument "class"');
+});
 
 test('mirrors are read in their order, and one without a scheme is refused', () => {
   const flags = ['--registry-mirror=https://a.lan', '--registry-mirror', 'ghcr.io=https://b.lan'];
