@@ -28,7 +28,7 @@ async function dump({ kube, flags }: CommandContext): Promise<number> {
   const { write } = kube.io.files;
   const put = async (name: string, content: string) => {
     if (!folder) kube.out(content);
-    else if (write) await write(`${folder}/${name}`, content);
+    else if (write) await write(`${folder}/${name}`, content, { parents: true });
     else throw new CliError('this terminal has no writable file system');
   };
   const extension = outputOf(flags).format === 'yaml' ? 'yaml' : 'json';
