@@ -72,7 +72,7 @@ interface ReceivedAt<G extends Gate> extends CommonFields {
   detail?: Partial<Payloads[G]['detail']>;
 }
 
-/** A record as a reader gets it. It may come from an older release, so any field of `saw` or `detail` may be absent. */
+/** A record as a reader gets it. Views and tests also build records, with only some fields of `saw` and `detail`. */
 export type ReceivedRecord = { [G in Gate]: ReceivedAt<G> }[Gate];
 
 export interface Trace {
