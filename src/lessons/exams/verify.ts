@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import { shuffled } from '../../env/random.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
+import { scriptMode } from '../../files/mode.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { parseActions } from '../format/actions.ts';
@@ -67,7 +68,8 @@ const failures = (marks: readonly Mark[]) =>
 export async function runScript(task: ExamTask, script: string, host: ExamHost) {
   for (const folder of ['start/', 'solution/', script.replace(/[^/]+$/, '')])
     for (const [path, text] of task.files)
-      if (path.startsWith(folder)) await host.home.write(path.slice(folder.length), text, { parents: true });
+      if (path.startsWith(folder))
+        await host.home.write(path.slice(folder.length), text, { parents: true, ...scriptMode(text) });
   const actions = parseActions({ name: script, text: task.files.get(script) ?? '' });
   for (const action of actions) {
     const deadline = monotonic(host.cluster.clock) + timeout * 1000;

@@ -3,6 +3,7 @@
 // Invariants: a script and its background jobs end at the time limit; only the end of its output is kept.
 
 import { timeoutSignal } from '../../env/clock.ts';
+import { scriptMode } from '../../files/mode.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
 import { streamOf, toBytes } from '../../lib/encoding/bytes.ts';
@@ -57,8 +58,10 @@ export async function runLimited(text: string, io: ScriptIo, seconds: number): P
 export async function upload({ node, path, text, binary, chmod }: Asset, io: ScriptIo): Promise<void> {
   const file = shellQuote(path);
   const folder = shellQuote(path.replace(/[^/]*$/, ''));
-  const setMode = chmod ? ` && chmod ${shellQuote(chmod)} ${file}` : '';
-  const line = `mkdir -p ${folder} && cat > ${file}${setMode}`;
+  const steps = [`mkdir -p ${folder}`, `cat > ${file}`];
+  const mode = chmod || scriptMode(text).mode?.toString(8);
+  if (mode) steps.push(`chmod ${shellQuote(mode)} ${file}`);
+  const line = steps.join(' && ');
   const stdin = streamOf(binary ? bytesOfBase64(text) : toBytes(text));
   const { problem, output } = await runLimited(line, { ...io, loginNode: node, stdin }, uploadSeconds);
   if (problem) throw new Error(`${path} could not be copied to ${node}: ${output || problem}`);

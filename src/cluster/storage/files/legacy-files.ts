@@ -6,7 +6,7 @@ import { absolute, divertPath, home, pathOf } from '../../../files/path.ts';
 import { bytesOfBase64 } from '../../../lib/encoding/base64.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 
-export type NamedFile = [name: string, content: Uint8Array, options?: { mode?: number }];
+export type NamedFile = [name: string, content: Uint8Array];
 
 /** Followed by the name. The value is the file's text, as JSON. */
 export const textPrefix = 'drydock/file/';
@@ -37,13 +37,10 @@ function contentOf(text: string, base64: string | undefined): Uint8Array {
   }
 }
 
-/** Settings have no modes, and any script in them could be run. */
 export function filesInSettings(settings: Record<string, string>): NamedFile[] {
   return Object.entries(settings).flatMap(([key, value]): NamedFile[] => {
-    if (!key.startsWith(textPrefix)) return [];
     const name = key.slice(textPrefix.length);
-    const content = contentOf(parseText(value), settings[binaryPrefix + name]);
-    return [[name, content, scriptMode(content)]];
+    return key.startsWith(textPrefix) ? [[name, contentOf(parseText(value), settings[binaryPrefix + name])]] : [];
   });
 }
 
@@ -62,7 +59,7 @@ function validPath(name: string): string {
   return isHomeOrAncestor ? pathOf('unnamed') : path;
 }
 
-function addFile(tree: FileTree, [wanted, content, options]: NamedFile): string {
+function addFile(tree: FileTree, wanted: string, content: Uint8Array): string {
   const isTaken = (candidate: string, isLast: boolean) => {
     const type = tree.lstat(candidate)?.type;
     if (!type) return false;
@@ -70,7 +67,7 @@ function addFile(tree: FileTree, [wanted, content, options]: NamedFile): string 
     return type !== 'file' || !sameBytes(tree.readFile(candidate), content);
   };
   const path = divertPath(wanted, 'recovered', isTaken);
-  if (!tree.lstat(path)) tree.writeFile(path, content, { ...options, parents: true });
+  if (!tree.lstat(path)) tree.writeFile(path, content, { parents: true, ...scriptMode(content) });
   return path;
 }
 
@@ -81,11 +78,11 @@ function addFile(tree: FileTree, [wanted, content, options]: NamedFile): string 
 export function addNamedFiles(tree: FileTree, files: readonly NamedFile[]): Map<string, Uint8Array> {
   // In a collision, "a" takes precedence over "./a", and the folder of "a/b" over the file "a".
   const ordered = files
-    .map(([name, content, options = {}]) => ({ name, content, options, path: validPath(name) }))
+    .map(([name, content]) => ({ name, content, path: validPath(name) }))
     .sort((a, b) => b.path.length - a.path.length || a.name.length - b.name.length);
   const added = new Map<string, Uint8Array>();
   tree.batch(() => {
-    for (const { path, content, options } of ordered) added.set(addFile(tree, [path, content, options]), content);
+    for (const { path, content } of ordered) added.set(addFile(tree, path, content), content);
   });
   return added;
 }

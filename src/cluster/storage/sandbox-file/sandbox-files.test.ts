@@ -36,6 +36,8 @@ function example(): FileEntry[] {
   };
   for (const [name, content] of Object.entries(files)) tree.writeFile(pathOf(name), content, { parents: true });
   tree.writeFile(pathOf('run.sh'), 'true', { mode: 0o755 });
+  tree.writeFile(pathOf('script'), '#!/bin/sh', { mode: 0o755 });
+  tree.writeFile(pathOf('typed'), '#!/bin/sh');
   tree.writeFile(pathOf('locked'), '', { mode: 0 });
   tree.symlink('../missing', pathOf('link'));
   return exportEntries(tree);
@@ -59,6 +61,11 @@ test('a link holds the file system without modification times', async () => {
   const file = await packSandbox(withEntries(recipe, example()));
   expect(await open(file)).toEqual(example().map((entry) => ({ ...entry, mtime: expect.any(Number) })));
   expect(gunzipSync(await file.arrayBuffer()).toString()).not.toContain('mtime');
+});
+
+test('a script in a link without modes is executable', async () => {
+  const entries = await open(fileOf(2, { ...recipe, files: { run: '#!/bin/sh' } }));
+  expect(entries.find(({ type }) => type === 'file')?.mode).toBe(0o755);
 });
 
 test('a link with only text files is the same as in format 2', async () => {

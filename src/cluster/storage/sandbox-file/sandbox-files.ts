@@ -2,6 +2,7 @@
 
 import { exportEntries, type FileEntry, importEntries } from '../../../files/archive.ts';
 import { FileTree } from '../../../files/file-tree.ts';
+import { scriptMode } from '../../../files/mode.ts';
 import { dirname, nameOf, standardDirectories } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { addNamedFiles, binaryPrefix, namedFilesOf, textPrefix } from '../files/legacy-files.ts';
@@ -36,7 +37,7 @@ function recipeFiles(all: readonly FileEntry[]): Pick<SandboxRecipe, 'files' | '
   const entries: FileEntry[] = [];
   for (const entry of all) {
     const { path, type, mode, content } = entry;
-    const hasDefaultMode = mode === defaultModes[type];
+    const hasDefaultMode = mode === (scriptMode(content ?? '').mode ?? defaultModes[type]);
     if (type === 'directory' && hasDefaultMode && implied.has(path)) continue;
     const text = content && hasDefaultMode ? plainText(content) : undefined;
     if (text === undefined) entries.push(entry);

@@ -4,6 +4,7 @@
 // Invariant: files are moved, never replaced.
 
 import type { FileTree } from '../../../files/file-tree.ts';
+import { scriptMode } from '../../../files/mode.ts';
 import { dirname, home, lessonStash, pathOf } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { readStored, removeStored, writeStored } from '../local-storage.ts';
@@ -118,7 +119,7 @@ export async function migrateLessonStash(tree: FileTree): Promise<void> {
   if (texts.length === 0) return;
   for (const [key, text] of texts) {
     const isTaken = (path: string) => tree.stat(path) !== undefined && !sameBytes(tree.readFile(path), toBytes(text));
-    tree.writeFile(numberedName(`${lessonStash}/${key}`, isTaken), text, { parents: true });
+    tree.writeFile(numberedName(`${lessonStash}/${key}`, isTaken), text, { parents: true, ...scriptMode(text) });
   }
   await tree.sync();
   removeStored('lesson-files-away');
