@@ -12,17 +12,17 @@ import { awaitsInit } from '../cluster/availability.ts';
 import { suggestions } from '../command/tree.ts';
 import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
-import { parseScript, plainText } from '../lib/shell-parser.ts';
+import { parseScript } from '../lib/shell-parser.ts';
 import { builtins } from './builtins/builtins.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, hintAfterError, out } from './command.ts';
 import { findAllInPath, findInPath } from './commands/bash.ts';
 import { runFile } from './commands/executable.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
-import { shellOnlyNameHint, unsupportedReason } from './commands/unsupported.ts';
+import { invisibleCharacterHint, shellOnlyNameHint, unsupportedReason } from './commands/unsupported.ts';
 import { runRecorded } from './commands/why/failed-commands.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
-import { singleQuoted } from './interpreter/quoting.ts';
+import { ansiQuoted, singleQuoted } from './interpreter/quoting.ts';
 import { lookUp } from './registry.ts';
 import { SessionStack } from './session-stack.ts';
 
@@ -93,7 +93,7 @@ function reportNotFound(words: string[], run: CommandContext): number {
     unsupportedReason(name) ??
     (node?.kind === 'hollow' ? 'This is a hollow node, which runs no Linux programs.' : undefined);
 
-  let message = `${name}: command not found`;
+  let message = `${ansiQuoted(name) ?? name}: command not found`;
   if (reason) {
     message += `. ${reason}`;
   } else if (name.length >= minLengthForSuggestion) {
@@ -105,12 +105,11 @@ function reportNotFound(words: string[], run: CommandContext): number {
       ' The line contains typographic quotes or dashes, which a shell does not recognize: type " and - instead.';
   }
   err(run, `${message}\n`);
-  hintAfterError(run, shellOnlyNameHint(name, run.state));
+  hintAfterError(run, invisibleCharacterHint(name) ?? shellOnlyNameHint(name, run.state));
   return exitCodes.notFound;
 }
 
-async function runText(text: string, run: CommandContext): Promise<number> {
-  const source = plainText(text);
+async function runText(source: string, run: CommandContext): Promise<number> {
   const { commands: pending, error } = parseScript(source);
   let code = 0;
   while (pending.length > 0) code = await runNext(pending, { ...run, source });

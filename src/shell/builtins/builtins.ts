@@ -10,9 +10,11 @@ import {
   capture,
   err,
   FatalError,
+  hintAfterError,
   out,
   type ShellCommand,
 } from '../command.ts';
+import { hasWindowsLineEndings, lineEndingHint } from '../commands/unsupported.ts';
 import { filesIn } from '../filesystem.ts';
 import { callStack, pushCall } from '../interpreter/call-stack.ts';
 import { test } from '../interpreter/condition.ts';
@@ -52,18 +54,20 @@ async function trap(args: string[], run: CommandContext): Promise<number> {
 }
 
 async function source(args: string[], run: CommandContext): Promise<number> {
-  const text =
+  const content =
     args[0] === '/dev/stdin' ? await run.input.text() : await filesIn(run.state, run.io.files).read(args[0] ?? '');
-  if (text === undefined) {
+  if (content === undefined) {
     err(run, `bash: ${args[0] ?? 'source'}: No such file or directory\n`);
     return 1;
   }
+  const text = typeof content === 'string' ? content : new TextDecoder().decode(content);
+  if (hasWindowsLineEndings(text)) hintAfterError(run, lineEndingHint(args[0]!));
   const { positional } = run.state;
   const release = args.length > 1 ? run.state.account.suspend('arguments') : undefined;
   const popCall = pushCall(run.state, 'source', args[0]);
   try {
     if (release) run.state.setArguments(args.slice(1));
-    return await run.script(typeof text === 'string' ? text : new TextDecoder().decode(text), run);
+    return await run.script(text, run);
   } catch (error) {
     if (error instanceof ControlFlow && error.kind === 'return') return error.count;
     throw error;

@@ -1,13 +1,14 @@
 // Runs a script in a new shell: `bash FILE` or `sh -c TEXT`.
 
 import { isExecutable } from '../../files/mode.ts';
-import { parseScript, plainText } from '../../lib/shell-parser.ts';
+import { parseScript } from '../../lib/shell-parser.ts';
 import { readBashrc } from '../bashrc.ts';
 import { set } from '../builtins/set.ts';
-import { type CommandContext, err, out } from '../command.ts';
+import { type CommandContext, err, hintAfterError, out } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
 import { isProgramFile } from '../program-files.ts';
+import { hasWindowsLineEndings, lineEndingHint } from './unsupported.ts';
 
 const notFoundExitCode = 127;
 
@@ -56,13 +57,14 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
       return notFoundExitCode;
     }
     text = new TextDecoder().decode(content);
+    if (hasWindowsLineEndings(text)) hintAfterError(run, lineEndingHint(args[0]!));
     state.name = args[0]!;
     state.file = state.name;
     state.setArguments(args.slice(1));
   }
 
   if (letters.includes('n')) {
-    const { error } = parseScript(plainText(text));
+    const { error } = parseScript(text);
     if (error) throw new SyntaxError(error);
     return 0;
   }

@@ -6,7 +6,7 @@ import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { quotedIfNeeded } from '../interpreter/quoting.ts';
 import { script } from './bash.ts';
-import { unsupportedReason } from './unsupported.ts';
+import { lineEndingHint, unsupportedReason } from './unsupported.ts';
 
 const exitCodes = { cannotExecute: 126, notFound: 127 };
 /** The rest of the line is a single argument. A carriage return is an ordinary character. */
@@ -42,10 +42,9 @@ export async function runFile(name: string, args: string[], run: CommandContext)
   const { interpreter, argument = '' } = shebang.exec(start)?.groups ?? {};
   if (interpreter === undefined) return script(['--', name, ...args], run);
 
-  const lineEndingHint = `The file has Windows line endings. Remove them: sed -i 's/\\r$//' ${quoted}`;
   if ((await files.stat(interpreter))?.type !== 'file') {
     const hint = interpreter.endsWith('\r')
-      ? lineEndingHint
+      ? lineEndingHint(name)
       : (unsupportedReason(basename(interpreter)) ??
         `Its first line names ${interpreter}. For bash, write #!/bin/bash`);
     return refuse(`bash: ${name}: cannot execute: required file not found`, exitCodes.notFound, hint);
@@ -54,7 +53,9 @@ export async function runFile(name: string, args: string[], run: CommandContext)
   const words = interpreterArguments(interpreter, argument);
   const [program = ''] = words;
   if (basename(interpreter) === 'env' && /\s/.test(program)) {
-    const hint = program.endsWith('\r') ? lineEndingHint : `To pass options, write #!${interpreter} -S ${program}`;
+    const hint = program.endsWith('\r')
+      ? lineEndingHint(name)
+      : `To pass options, write #!${interpreter} -S ${program}`;
     const shown = program.replace('\r', '\\r');
     return refuse(`${interpreter}: ‘${shown}’: No such file or directory`, exitCodes.notFound, hint);
   }

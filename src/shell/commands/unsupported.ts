@@ -2,6 +2,7 @@
 
 import { buildWithDocker } from '../../api/docker-nodes.ts';
 import { shellAddons } from '../addons/registry.ts';
+import { quotedIfNeeded } from '../interpreter/quoting.ts';
 import type { State } from '../interpreter/state.ts';
 
 const container = 'Use docker or podman to build images and run containers.';
@@ -64,5 +65,18 @@ export function shellOnlyNameHint(name: string, { functions, aliases }: State): 
   if (functions.has(name))
     return `${name} is a shell function. Run export -f ${name}, and write bash -c '${name} "$@"' _ in its place.`;
   if (aliases.has(name)) return `${name} is an alias, which works only as the first word at the prompt. Write it out.`;
+  return undefined;
+}
+
+/** Judges by the first line, because a here-document may have others on purpose. */
+export const hasWindowsLineEndings = (script: string): boolean => /^[^\n]*\r\n/.test(script);
+
+export const lineEndingHint = (file: string): string =>
+  `The file has Windows line endings. Remove them: sed -i 's/\\r$//' ${quotedIfNeeded(file)}`;
+
+/** The correction for a name that was not found because of a character that an editor does not show. */
+export function invisibleCharacterHint(name: string): string | undefined {
+  if (/[\u00a0\u2007\u202f\u200b\u2060]/.test(name))
+    return 'The line has a no-break or zero-width space, as text from a web page may. Retype its spaces.';
   return undefined;
 }

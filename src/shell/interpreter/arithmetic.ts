@@ -32,7 +32,7 @@ const operators = new Map(
   levels.flatMap((each, level) => Object.entries(each).map(([name, apply]) => [name, { level, apply }] as const)),
 );
 /** A number, a name, an operator, any other character, or '' at the end. */
-const tokenPattern = /\s*(\d[\w#@]*|\w+|\+\+|--|\*\*|&&|\|\||(?:<<|>>|[-+*/%&|^<>=!])=?|\S|$)/y;
+const tokenPattern = /[ \t\n]*(\d[\w#@]*|\w+|\+\+|--|\*\*|&&|\|\||(?:<<|>>|[-+*/%&|^<>=!])=?|.|$)/sy;
 const digits = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_';
 const maxDepth = 100;
 const maxCharacters = 1_000_000;
@@ -51,12 +51,14 @@ function baseOf(prefix: string): number {
 
 export function evaluate(source: string, state: State, depth = 0, work = { characters: 0 }): bigint {
   if (plainDecimal.test(source)) return BigInt(source);
-  const text = source.trimStart();
+  const text = source.replace(/^[ \t\n]+/, '');
   let token = '';
   let start = 0;
   let end = 0;
   /** Inside a branch that is parsed but not evaluated. */
   let skipping = false;
+  /** Where the innermost expression that may be an assignment starts. In 1+x=3, x cannot be assigned to. */
+  let targetStart = 0;
 
   function fail(problem: string, rest = text.slice(start), subject = text): never {
     throw new ExpansionError(`${subject}: ${problem} (error token is "${rest}")`);
@@ -113,6 +115,7 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
     const rest = word.slice(prefix.length);
     const base = baseOf(prefix);
     if (base < 2 || base > 64) fail('invalid arithmetic base', word, subject);
+    if (prefix.endsWith('#') && rest === '') fail('invalid integer constant', word, subject);
     const isCaseSensitive = base > 36;
     let value = 0n;
     for (const char of isCaseSensitive ? rest : rest.toLowerCase()) {
@@ -124,14 +127,16 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
   }
 
   function variable(prefix?: string): bigint {
+    const isTarget = start === targetStart;
     const [, name = '', index] = nameAndSubscript.exec(next()) ?? [];
     const evaluateNested = (expression: string) => (skipping ? 0n : evaluate(expression, state, depth + 1, work));
     const subscript = index?.replace(/^'(.*)'$/s, '$1').replace(/\\([[\]"'\\])/g, '$1');
     let key = subscript;
     if (subscript && !(state.value(name) instanceof Map)) key = String(evaluateNested(subscript));
     const get = () => {
-      const value = key === undefined ? state.get(name) : (state.getAt(name, key) ?? '');
-      if (value === undefined && state.options.nounset && !skipping) throw new FatalError(`${name}: unbound variable`);
+      const value = state.getAt(name, key);
+      const isSet = value !== undefined || (key !== undefined && state.value(name) !== undefined);
+      if (!isSet && state.options.nounset && !skipping) throw new FatalError(`${name}: unbound variable`);
       return evaluateNested(value ?? '');
     };
     const set = (value: bigint) => {
@@ -144,11 +149,11 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
       const after = set(wrap(operator === '++' ? before + 1n : before - 1n));
       return prefix ? after : before;
     }
-    const isAssignment = token.endsWith('=') && !operators.has(token);
+    const isAssignment = isTarget && token.endsWith('=') && !operators.has(token);
     if (!isAssignment) return get();
     const operator = next().slice(0, -1);
-    if (!operator) return set(conditional());
-    return set(calculate(operator, get(), conditional(), start));
+    if (!operator) return set(assignment());
+    return set(calculate(operator, get(), assignment(), start));
   }
 
   function operand(): bigint {
@@ -196,9 +201,14 @@ export function evaluate(source: string, state: State, depth = 0, work = { chara
     return test ? consequent : alternate;
   }
 
+  function assignment(): bigint {
+    targetStart = start;
+    return conditional();
+  }
+
   function sequence(): bigint {
-    let value = conditional();
-    while (accept(',')) value = conditional();
+    let value = assignment();
+    while (accept(',')) value = assignment();
     return value;
   }
 

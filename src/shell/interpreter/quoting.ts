@@ -3,7 +3,7 @@
 import { Reference, type State } from './state.ts';
 
 const named: Record<string, string> = { '\n': 'n', '\t': 't', '\r': 'r', '\x1b': 'E', "'": "'", '\\': '\\' };
-/** Control characters, raw bytes, and the characters that the parser normalizes. */
+/** Control characters, raw bytes, and the characters that the prompt normalizes. */
 const invisible = /[\p{Cc}\udc80-\udcff\u00a0\u2007\u202f\u200b\u2060]/u;
 const safeWord = /^[\p{L}\w@%+=:,./-]+$/u;
 const shellSpecials = /[ !"$&'()*,;<>?[\\\]^`{|}]|^[~#]/g;
@@ -19,7 +19,7 @@ function ansiEscape(char: string): string {
   return `\\${byte.toString(8).padStart(3, '0')}`;
 }
 
-function ansiQuoted(text: string): string | undefined {
+export function ansiQuoted(text: string): string | undefined {
   if (!invisible.test(text)) return undefined;
   const escaped = text.replace(needsAnsiEscape, ansiEscape);
   return `$'${escaped}'`;
