@@ -25,9 +25,10 @@ const maxEntries = 5000;
 const smallLogBytes = 64 * 1024;
 const logBlockBytes = 256 * 1024;
 /** Includes those that installation guides write to without creating them. */
-const standardDirectories = `/ /data /etc /etc/apt /etc/apt/keyrings /etc/apt/sources.list.d /etc/bash_completion.d
-  /etc/default /etc/modules-load.d /etc/profile.d /etc/sysctl.d /etc/systemd /etc/systemd/system /home /mnt /opt /root
-  /root/.ssh /run /srv /tmp /usr /usr/bin /usr/local /usr/local/bin /var /var/lib /var/log /var/tmp`.split(/\s+/);
+const standardDirectories = `/ /data /etc /etc/apt /etc/apt/keyrings /etc/apt/sources.list.d /etc/apt/trusted.gpg.d
+  /etc/bash_completion.d /etc/containerd /etc/default /etc/modprobe.d /etc/modules-load.d
+  /etc/profile.d /etc/sysctl.d /etc/systemd /etc/systemd/system /home /mnt /opt /root /root/.ssh /run /srv /tmp /usr
+  /usr/bin /usr/local /usr/local/bin /var /var/lib /var/log /var/tmp`.split(/\s+/);
 
 export class FileStore implements NodeFiles {
   readonly #env: Pick<Env, 'disk' | 'clock'>;

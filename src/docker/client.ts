@@ -9,6 +9,8 @@ import { decodeValue, encodeValue } from '../cri/wire/calls.ts';
 import { chunksOf, pipe, remoteProcess } from '../cri/wire/processes.ts';
 import { type DockerdCalls, type DockerdProcesses, familiarName, type ImageRecord } from '../dockerd/api.ts';
 import { writeChunks } from '../dockerd/task.ts';
+import { mkdirHint } from '../files/mkdir-hint.ts';
+import { dirname } from '../files/path.ts';
 import { checkArchiveSize } from '../image-store/image-archive.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
 import { concat, toBytes } from '../lib/encoding/bytes.ts';
@@ -207,6 +209,14 @@ export async function readFile({ io }: Context, path: string): Promise<Uint8Arra
   return toBytes(content);
 }
 
+/** Unlike a build, `save` and `export` do not create the directory of their output. */
+export async function checkOutputPath({ io, flags }: Context, failure: string): Promise<void> {
+  const directory = dirname(flags.string('output'));
+  if (await io.files.stat(directory)) return;
+  io.hint?.(mkdirHint(directory));
+  throw new Error(`${failure}: invalid output path: stat ${directory}: no such file or directory`);
+}
+
 /** Writes the output of a process to a file, if it succeeds. "" and "-" mean standard output. */
 export async function writeArchive(
   { io }: Context,
@@ -229,6 +239,6 @@ export async function writeArchive(
   if (code !== 0) return code;
 
   if (toStdout) io.stdout(concat(parts));
-  else await io.files.write(path, concat(parts));
+  else await io.files.write(path, concat(parts), { parents: true });
   return 0;
 }

@@ -166,6 +166,15 @@ CMD ["./start.sh"]`,
     expect(await ok('docker run --rm -it busybox', 'tty; exit\n')).toContain('/dev/pts/0');
   });
 
+  test('only a build creates the directory of its output', async () => {
+    expect(await cluster.sh('docker save -o new/f busybox')).toMatchObject({
+      stderr: 'failed to save image: invalid output path: stat new: no such file or directory\n',
+      hints: ['Create the directory first: mkdir -p new'],
+    });
+    expect(await failure('docker export -o new/f any')).toMatch(/^failed to export container: invalid output path/);
+    await ok('docker build -o type=oci,dest=new/f - && rm -r new', 'FROM scratch\nCOPY <<END /a\nEND');
+  });
+
   test.each(['docker save', 'podman save --format oci-archive'])('%s preserves the image ID', async (save) => {
     const id = await ok('podman build -q -t saved:1 -', 'FROM scratch\nCOPY <<END /a\nEND');
     await ok(`${save} localhost/saved:1 | base64 > saved; podman rmi saved:1`);

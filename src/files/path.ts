@@ -8,7 +8,8 @@ export const lessonStash = '/var/lib/drydock/lessons';
 /** The shell creates these when they are missing. */
 export const standardDirectories = [
   home,
-  ...'/bin /dev /etc /opt /root /tmp /usr /usr/bin /usr/local /usr/local/bin /var'.split(' '),
+  ...`/bin /dev /etc /etc/apt /etc/apt/keyrings /etc/apt/sources.list.d /etc/bash_completion.d /etc/profile.d /mnt /opt
+  /root /srv /tmp /usr /usr/bin /usr/local /usr/local/bin /var /var/lib /var/log /var/tmp`.split(/\s+/),
 ];
 
 /** Holds the unwritten changes of vi and `kubectl edit`. */

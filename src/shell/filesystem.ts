@@ -2,10 +2,10 @@
 // substitutions.
 
 import { FileError, type Stats } from '../files/file-system.ts';
+import { mkdirHint } from '../files/mkdir-hint.ts';
 import { absolute, dirname, standardDirectories } from '../files/path.ts';
 import { inFolder, type ShellFiles } from '../files/shell-files.ts';
 import { type CommandContext, hintAfterError } from './command.ts';
-import { quotedIfNeeded } from './interpreter/quoting.ts';
 import type { State } from './interpreter/state.ts';
 import { withProgramFiles } from './program-files.ts';
 
@@ -46,7 +46,7 @@ export async function missingDirectoryHint(name: string, { state, io }: CommandC
   const parent = dirname(absolute(name, state.folder));
   if (await io.files.lstat(parent)) return undefined;
   const directory = parent.startsWith(`${state.folder}/`) ? parent.slice(state.folder.length + 1) : parent;
-  return `Create the directory first: mkdir -p ${quotedIfNeeded(directory)}`;
+  return mkdirHint(directory);
 }
 
 /** A program's `write`. If the directory is missing, it rejects with the program's own error, and a hint follows. */

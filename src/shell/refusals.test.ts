@@ -15,7 +15,7 @@ async function run(line: string, files: Record<string, string> = {}) {
   const code = await new Shell().run(line, {
     fetch: async () => Response.json({ items: [] }),
     web: async () => new Response('page\n'),
-    files: memoryFiles(files),
+    files: { ...memoryFiles(files), show() {} },
     clock: new ScaledClock(),
     config: createKubeconfig(),
     stdout: print,
@@ -44,6 +44,10 @@ test.each<[line: string, code: number, error: string, hint: string]>([
     'error: open a/f: no such file or directory',
     'mkdir -p a',
   ],
+  ['helm create a/c', 1, 'Error: stat /home/you/a: no such file or directory', 'mkdir -p a'],
+  ['helm repo index a', 1, 'Error: open a/index.yaml: no such file or directory', 'mkdir -p a'],
+  ['ssh-keygen -b 2048 -f a/k', 2, 'ssh-keygen: Saving key "a/k" failed: No such file or directory', 'mkdir -p a'],
+  ['nano a/f', 2, "nano: Directory 'a' does not exist", 'mkdir -p a'],
 
   ['echo "echo ran" > s; ./s', 126, 'bash: ./s: Permission denied', 'chmod +x ./s'],
   ['echo "echo ran" > /usr/local/bin/s; s', 126, 'bash: /usr/local/bin/s: Permission denied', 'chmod +x'],
@@ -53,6 +57,9 @@ test.each<[line: string, code: number, error: string, hint: string]>([
   [script('#!/bin/bash\\r'), 127, notFound, 'Windows line endings'],
   [script('#!/usr/bin/env bash\\r'), 127, '/usr/bin/env: ‘bash\\r’: No such file or directory', 'Windows line endings'],
   [script('#!/usr/bin/env bash -e'), 127, '/usr/bin/env: ‘bash -e’: No such file or directory', 'env -S bash -e'],
+  ["printf 'echo a\\r\\n\\r\\n' > s; bash s", 127, "$'\\r': command not found", 'Windows line endings'],
+  ["printf 'A=1\\r\\n\\r\\n' > s; . ./s", 127, "$'\\r': command not found", 'Windows line endings'],
+  ["printf 'ls\\u00a0-l' > s; bash s", 127, "$'ls\\u00a0-l': command not found", 'no-break'],
 
   ['f() { :; }; echo | xargs f', 127, 'xargs: f: No such file or directory', 'export -f f'],
   ['f() { :; }; export -f f; find . -exec f \\;', 0, 'find: ‘f’: No such file or directory', "bash -c 'f"],
@@ -86,6 +93,12 @@ test.each([
   ['curl -s --create-dirs -o a/b/f https://example.com; cat a/b/f', 'page'],
   ['wget -qP a/b https://example.com/f; cat a/b/f', 'page'],
   ['kubectl --kubeconfig a/config config set-cluster c > /dev/null; ls a', 'config'],
+  ['helm create c > /dev/null; helm package c -d a/b > /dev/null; ls a/b', 'c-0.1.0.tgz'],
+  ['helm create c > /dev/null; helm template c --output-dir a/b > /dev/null; ls a/b', 'c'],
+  ['ssh-keygen -q -b 2048; stat -c %a .ssh/id_rsa', '600'],
+  ['code a/f > /dev/null; ls a', 'f'],
+  ['echo a | tee /var/tmp/f /var/log/f /etc/apt/keyrings/f /etc/bash_completion.d/f', 'a'],
+  ['echo\u00a0pasted\r\n', 'pasted'],
   ['mkdir a; mkdir a 2> /dev/null || echo exists', 'exists'],
 ])('%s works', async (line, output) => {
   expect((await run(line)).lines).toEqual([output]);

@@ -5,6 +5,7 @@
 
 import { type Authority, openAuthority } from '../../controllers/certificates/authority.ts';
 import { withCrypto } from '../../env/crypto.ts';
+import { defaultStaticPodPath } from '../../kubelet/config.ts';
 import { NodeNetwork } from '../../kubelet/node/node-network.ts';
 import {
   caFile,
@@ -183,6 +184,8 @@ export class ServiceManager {
       await write().catch(() => files.remove(path).then(write)); // a directory may have taken its place
     }
     await files.mkdir(`${adminUnitDirectory}/kubelet.service.d`);
+    // The kubelet's package has these.
+    if (bare) for (const path of [defaultStaticPodPath, '/var/lib/kubelet']) await files.mkdir(path);
   }
 
   /** Renews existing certificates well before they expire, and when a sandbox is opened under another CA. */

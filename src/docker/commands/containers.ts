@@ -4,7 +4,15 @@ import { bool, int, text } from '../../command/flags.ts';
 import { alignTabs } from '../../command/tabwriter.ts';
 import { fullName } from '../../cri/image-reference.ts';
 import { type ContainerRecord, commandOf, hostIpOf, isActive, type ProcessTable, stateOf } from '../../dockerd/api.ts';
-import { type Context, type DockerCommand, errorText, forEach, relay, writeArchive } from '../client.ts';
+import {
+  type Context,
+  checkOutputPath,
+  type DockerCommand,
+  errorText,
+  forEach,
+  relay,
+  writeArchive,
+} from '../client.ts';
 import { filtered, filterFlag, hasLabel, matchesPattern } from './filter.ts';
 import { displayId, labelText, listFlags, printRows, timeSince, truncated } from './format.ts';
 import { logRange, logRangeFlags } from './log-range.ts';
@@ -156,8 +164,11 @@ export const exportFiles: DockerCommand = {
   short: "Export a container's file system as a tar archive",
   arity: [1, 1],
   flags: [text('output', 'Write to a file instead of standard output', { short: 'o' })],
-  action: (context) =>
-    writeArchive(context, context.flags.string('output'), () => context.daemon.open('export', context.args[0] ?? '')),
+  async action(context) {
+    const { flags, daemon, args } = context;
+    await checkOutputPath(context, 'failed to export container');
+    return writeArchive(context, flags.string('output'), () => daemon.open('export', args[0] ?? ''));
+  },
 };
 
 export const port: DockerCommand = {

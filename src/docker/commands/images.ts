@@ -8,6 +8,7 @@ import { streamOf } from '../../lib/encoding/bytes.ts';
 import { compileGlob } from '../../lib/glob.ts';
 import {
   type Context,
+  checkOutputPath,
   type DockerCommand,
   displayName,
   forEach,
@@ -189,6 +190,7 @@ export const save: DockerCommand = {
     if (format !== 'docker-archive' && format !== 'oci-archive') {
       throw new Error(`the format "${format}" is not supported here: use docker-archive or oci-archive`);
     }
+    await checkOutputPath(context, 'failed to save image');
     const found = await Promise.all(args.map((reference) => getImage(context, reference)));
     const references = found.map(({ id, matched }) => matched ?? id);
     return writeArchive(context, flags.string('output'), () => daemon.open('save', references, format));

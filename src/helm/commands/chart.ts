@@ -1,6 +1,7 @@
 // helm create, package, pull and show.
 
 import { bool, text } from '../../command/flags.ts';
+import { mkdirHint } from '../../files/mkdir-hint.ts';
 import { dirname } from '../../files/path.ts';
 import { asJson } from '../../kubectl/object.ts';
 import { compileJsonPath } from '../../kubectl/print/jsonpath.ts';
@@ -33,7 +34,10 @@ export const create: HelmCommand = {
       throw new Error(`file ${path} already exists and is not a directory`);
     io.stdout(`Creating ${path}\n`);
     const parent = dirname(io.absolute(path));
-    if (!(await io.files.list(parent))) throw new Error(`stat ${parent}: no such file or directory`);
+    if (!(await io.files.list(parent))) {
+      io.hint?.(mkdirHint(dirname(path)));
+      throw new Error(`stat ${parent}: no such file or directory`);
+    }
     for (const [file, content] of Object.entries(scaffold(name))) {
       if (existing.includes(file)) io.stderr(`WARNING: File "${path}/${file}" already exists. Overwriting.\n`);
       await writeFile(io, `${path}/${file}`, content);

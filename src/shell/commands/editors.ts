@@ -1,14 +1,16 @@
 // vi, nano and the other names of the page's editor.
 
-import { absolute, basename, home } from '../../files/path.ts';
+import { absolute, basename, dirname, home } from '../../files/path.ts';
 import type { EditOptions } from '../../kubectl/io.ts';
 import { textOf } from '../../kubectl/resource/data-sources.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand, warnIgnored } from '../command.ts';
-import { filesIn } from '../filesystem.ts';
+import { filesIn, fileWriter, missingDirectoryHint } from '../filesystem.ts';
 
 const vimNames = ['vi', 'vim', 'nvim'];
 export const pageEditors = [...vimNames, 'nano', 'edit', 'emacs', 'code', 'micro'];
+/** These create the directory of a new file. */
+const creatingEditors = ['edit', 'emacs', 'code', 'micro'];
 
 const resolve = (name: string, { state }: CommandContext) =>
   absolute(name.replace(/^~(?=\/)/, state.get('HOME') ?? home), state.folder);
@@ -29,7 +31,8 @@ async function writeText(name: string, text: string, run: CommandContext): Promi
   try {
     await filesIn(run.state, run.io.files).write(resolve(name, run), text);
   } catch (error) {
-    throw new Error(`E212: Can't open file for writing: ${messageOf(error)}`);
+    const hint = await missingDirectoryHint(resolve(name, run), run);
+    throw new Error(`E212: Can't open file for writing: ${messageOf(error)}${hint ? `. ${hint}` : ''}`);
   }
 }
 
@@ -118,14 +121,15 @@ async function editFile(
 }
 
 /** Opens files as ordinary tabs, without waiting. */
-async function showFiles(names: string[], run: CommandContext): Promise<number> {
+async function showFiles(program: string, names: string[], run: CommandContext): Promise<number> {
   const files = filesIn(run.state, run.io.files);
   if (names.length === 0 || !files.show) {
     err(run, names.length === 0 ? 'Name the file to edit: vi web.yaml\n' : 'There is no editor in this terminal.\n');
     return 1;
   }
+  const write = fileWriter(run, (name) => new Error(`Directory '${dirname(name)}' does not exist`));
   for (const name of names) {
-    if ((await files.read(name)) === undefined) await files.write(name, '', { parents: true });
+    if ((await files.read(name)) === undefined) await write(name, '', { parents: creatingEditors.includes(program) });
     files.show(name);
   }
   out(run, `${names.join(', ')} is open in the editor, which saves as you type.\n`);
@@ -144,7 +148,7 @@ export const editor =
       throw new Error("a script or pipeline cannot open a node's file in the editor. Use sed -i or yq -i");
     // A node's files always need a buffer, because the kubelet would act on every keystroke in a manifest.
     const waits = isAtPrompt && (run.io.node || isVim);
-    if (!waits || names.length === 0) return showFiles(parsed.names, run);
+    if (!waits || names.length === 0) return showFiles(program, parsed.names, run);
     for (const name of names) if (!(await editFile(program, name, parsed, run))) return 1;
     return 0;
   };

@@ -62,6 +62,7 @@ test(':cq fails, and keeps what :w wrote', async () => {
 test.each([
   ['vi b', 'a', 'E13'],
   ['vi b', 'a/b', 'E212'],
+  ['vi b', 'new/b', 'mkdir -p new'],
   ['vi', '', 'E32'],
   ['vi -R a', '', 'E45'],
 ])('%s, then :wq %s gives %s and keeps the buffer', async (line, name, error) => {

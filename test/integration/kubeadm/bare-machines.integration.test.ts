@@ -20,6 +20,7 @@ const flannel = 'https://github.com/flannel-io/flannel/releases/latest/download/
 test('a component is absent until it has run, also after a reboot, and is down from then on', async () => {
   await start(kubeadmConfig({ workers: 0, bare: true }));
   expect(states()).toEqual(['absent', 'absent', 'absent', 'absent']);
+  await ssh('test -d /etc/kubernetes/manifests; test -d /var/lib/kubelet');
   await expect(restore()).rejects.toThrow('You built it with kubeadm');
   for (const phase of ['certs all', 'kubeconfig all', 'etcd local', 'control-plane apiserver', 'kubelet-start'])
     await ssh(`kubeadm init phase ${phase}`);

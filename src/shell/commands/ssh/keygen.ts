@@ -42,7 +42,7 @@ export const sshKeygen: ShellCommand = async ([...args], run) => {
   const blob = concat([toBytes('ssh-rsa'), bytesOfBase64Url(e), bytesOfBase64Url(n)].map(field));
   const comment = options.get('C') ?? `${run.state.get('USER')}@${run.state.get('HOSTNAME')}`;
   const write = fileWriter(run, () => new Error(`Saving key "${path}" failed: No such file or directory`));
-  await write(path, pem, { parents: dirname(path) === `${run.state.home}/.ssh` });
+  await write(path, pem, { mode: 0o600, parents: dirname(path) === `${run.state.home}/.ssh` });
   await write(`${path}.pub`, `ssh-rsa ${base64OfBytes(blob)} ${comment}\n`);
   if (!options.has('q'))
     out(run, `Your identification has been saved in ${path}\nYour public key has been saved in ${path}.pub\n`);

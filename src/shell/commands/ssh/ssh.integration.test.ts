@@ -6,6 +6,7 @@ import { openTerminal } from '../../../../test/integration/support/terminal.ts';
 import { tierNodes } from '../../../../test/integration/support/tier.ts';
 import { consoleTokenHeader } from '../../../cluster/config/plan.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { upload } from '../../../lessons/killercoda/scripts.ts';
 
 let lab: AddonCluster;
 beforeAll(async () => {
@@ -50,6 +51,7 @@ test.each([
     'ssh node-1 \'printf "#!/usr/bin/env bash\\nhostname" > e; ./e 2>&1; chmod +x e; ./e\'',
     'bash: ./e: Permission denied\nnode-1\n',
   ],
+  ["ssh node-1 'echo a | tee /etc/containerd/f /etc/modprobe.d/f /var/tmp/f'", 'a\n'],
   ['timeout 1 ssh node-1 sleep 100; echo $?', '124\n'],
   [
     'mkdir -p d/e; echo 1 > d/e/f; scp -r d node-1:/opt; scp -r node-1:/opt/d node-2:; scp -r node-2:~/d back; cat back/e/f',
@@ -134,4 +136,15 @@ test("a terminal's login reads the node's ~/.bashrc, and a remote command does n
   const terminal = openTerminal(lab.cluster, new ScaledClock());
   terminal.io.readsBashrc = true;
   expect(await lab.run(terminal.run(script))).toMatchObject({ stdout: '\nnode\n', stderr: '' });
+});
+
+test.each([
+  ['#!/bin/sh', '', '755'],
+  ['#!/bin/sh', '600', '600'],
+  ['a: 1', '', '644'],
+])("a scenario's asset %j with chmod %j gets the mode %s", async (text, chmod, mode) => {
+  const path = `/tmp/assets/${mode}`;
+  const { io } = openTerminal(lab.cluster, new ScaledClock());
+  await upload({ node: 'node-1', path, text, binary: false, chmod }, io);
+  expect(await lab.ok(`ssh node-1 stat -c %a ${path}`)).toBe(`${mode}\n`);
 });

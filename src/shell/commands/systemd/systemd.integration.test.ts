@@ -156,7 +156,6 @@ test('a disabled kubelet stays down after a reboot, and keeps its configuration'
 test('reservations, taints, labels and periods take effect', async () => {
   await onNode(`systemctl stop kubelet; kubectl delete node node-1; mkdir /etc/kubelet.d
 echo 'KUBELET_EXTRA_ARGS=--config-dir=/etc/kubelet.d --node-labels=rack=7' > /etc/default/kubelet
-mkdir /etc/kubelet.d
 cat > /etc/kubelet.d/10.conf <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration

@@ -1,15 +1,6 @@
 // The rows of the file tree: the home directory's entries, then other top-level folders that the user has written to.
 
-import {
-  basename,
-  dirname,
-  home,
-  isWithin,
-  lessonStash,
-  pathOf,
-  standardDirectories,
-  swapDirectory,
-} from '../../../files/path.ts';
+import { basename, dirname, home, isWithin, lessonStash, pathOf, standardDirectories } from '../../../files/path.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 interface Entry {
@@ -39,7 +30,7 @@ export function indexFolders({ tree, names }: EditorFiles): Map<string, Entry[]>
     folders.get(parent)!.push({ path, label: parent === '/' ? path : basename(path), isFolder });
     add(parent, true);
   }
-  const system = [...standardDirectories, swapDirectory, lessonStash];
+  const system = [...standardDirectories, lessonStash];
   for (const [path, { type }] of tree.walk('/')) {
     if (type === 'file' || isWithin(path, lessonStash)) continue;
     const containsSystemDirectory = system.some((each) => isWithin(each, path));
