@@ -11,10 +11,13 @@ export interface DecodedText {
   codePage?: string;
 }
 
-/** Without this limit to Windows' code pages, the detector takes short lists of names for DOS or Mac ones. */
+/**
+ * Windows' code pages, except those that the detector often chooses for short Western text, such as a list of Spanish
+ * names: the Central European, Baltic and Traditional Chinese ones.
+ */
 const detectEncodings = [
-  ...['cp1250', 'cp1251', 'cp1252', 'cp1253', 'cp1254', 'cp1255', 'cp1256', 'cp1257', 'cp1258'],
-  ...['cp874', 'cp932', 'cp949', 'gb18030', 'big5'],
+  ...['cp1251', 'cp1252', 'cp1253', 'cp1254', 'cp1255', 'cp1256', 'cp1258'],
+  ...['cp874', 'cp932', 'cp949', 'gb18030'],
 ];
 
 /** The Encoding Standard's labels, where the detector's names differ. */

@@ -18,7 +18,11 @@ test.each([
 
 test.each([
   ['windows-1252', 'Hélène Lefèvre,François Martin,Zoé Dubois,Jérôme d’Arc'],
-  ['windows-1250', 'Łukasz Wójcik,Małgorzata Dąbrowska,Paweł Zieliński,Anna Nowak'],
+  ['windows-1252', 'José Muñoz,Seán O’Brien,Jürgen Müller,Hélène Lefèvre'],
+  ['windows-1252', 'Lucía Núñez,Martín Sánchez,Begoña García,Adrián Ibáñez'],
+  ['windows-1252', 'Anaïs Lemaître,Loïc Rivière,Maëlle Petit'],
+  ['windows-1252', 'João Gonçalves,Inês Simões'],
+  ['windows-1252', 'Søren Kjær,Åse Møller'],
   ['windows-1251', 'Иван Петров,Анна Смирнова,Сергей Кузнецов'],
   [
     'windows-1254',
@@ -27,7 +31,6 @@ test.each([
   ['windows-874', 'สมชาย ใจดี,สุดา รักเรียน,ประเสริฐ วงศ์ไทย'],
   ['shift_jis', '山田 太郎,佐藤 花子,鈴木 一郎,高橋 美咲'],
   ['gb18030', '王伟,李娜,张敏,刘洋,陈静,杨秀英'],
-  ['big5', '陳怡君,林志明,黃雅婷,張家豪'],
   ['euc-kr', '김민준,이서연,박지훈,최수빈'],
 ])('reads a short roster in %s', async (codePage, names) => {
   const text = `Name,ID\n${names.replaceAll(',', ',1\n')},1\n`;

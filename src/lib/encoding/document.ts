@@ -9,6 +9,10 @@ export async function decodeDocument(bytes: Uint8Array): Promise<DecodedText | u
   if (isBinary(bytes)) return undefined;
   const text = decodeUnicode(bytes);
   if (text !== undefined) return { text: plainLines(text) };
-  const { decodeCodePage } = await import('./code-pages.ts');
+  const { decodeCodePage } = await import('./code-pages.ts').catch((cause: unknown) => {
+    throw new Error('The file is not UTF-8, and the encoding detector could not be downloaded. Save it as UTF-8.', {
+      cause,
+    });
+  });
   return decodeCodePage(bytes);
 }

@@ -20,6 +20,10 @@ test('case, spacing, word order and Unicode form do not matter', () => {
   expect(match(['ada  LOVELACE', 'José García'.normalize('NFD')])).toEqual(['1', 'jg@x']);
 });
 
+test('a name from the wrong code page is only a suggestion', () => {
+  expect(match(['Josй Garcнa', 'José Garcнa'])).toEqual([[], ['jg@x']]);
+});
+
 test('an ID that was typed as the name matches', () => {
   expect(match(['JG@x'])).toEqual(['jg@x']);
 });
