@@ -19,6 +19,7 @@ import type { LocalFile } from '../../common/local-files.ts';
 import { fetchExternal } from '../../state/fetch-external.ts';
 import { pause } from '../../state/page-time.ts';
 import type { LessonImports } from '../session/lesson-imports.svelte.ts';
+import type { OnGuess } from './sources.ts';
 
 const sources = () => import('./sources.ts');
 
@@ -39,7 +40,7 @@ export class Importer {
     if (source === undefined) return;
     await this.#run(async () => {
       const { fromFiles } = await sources();
-      return this.#add(await fromFiles(found), source);
+      return this.#add((onGuess) => fromFiles(found, onGuess), source);
     });
   }
 
@@ -53,7 +54,7 @@ export class Importer {
     });
     return this.#run(async () => {
       const { fromUrl } = await sources();
-      return this.#add(await fromUrl(address, get), source, address);
+      return this.#add((onGuess) => fromUrl(address, get, onGuess), source, address);
     });
   }
 
@@ -76,7 +77,9 @@ export class Importer {
     });
   }
 
-  async #add(texts: Texts, source: string, address = ''): Promise<void> {
+  async #add(read: (onGuess: OnGuess) => Promise<Texts>, source: string, address = ''): Promise<void> {
+    const guesses: string[] = [];
+    const texts = await read((path, codePage) => guesses.push(`${path} is not Unicode and was read as ${codePage}.`));
     const found = splitLessons(texts, source, address);
     if (found.length === 0) throw new Error(`There is no lesson.md in ${source}, and no scenario's index.json.`);
     const before = await this.#imports.load();
@@ -101,6 +104,11 @@ export class Importer {
     const sentences: string[] = [];
     if (added.length > 0) sentences.push(`Added ${counted(added.length, 'lesson')}.`);
     if (updated > 0) sentences.push(`Updated ${counted(updated, 'lesson')}; your progress is kept.`);
+    if (guesses.length > 0) {
+      const others =
+        guesses.length > 1 ? ` The encoding of ${counted(guesses.length - 1, 'other file')} is also a guess.` : '';
+      sentences.push(`${guesses[0]}${others} If characters look wrong, save as UTF-8 and import again.`);
+    }
     this.status = sentences.join(' ');
     this.#imports.problem = refusals.filter(Boolean).join(' ');
   }

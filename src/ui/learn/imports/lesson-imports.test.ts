@@ -169,3 +169,11 @@ test('well-known names have any case, unless the file has another purpose', asyn
     ['scenario/Lesson.md', 'scenario/index.json', 'shared/a b.svg', 'shared/a.md'],
   ]);
 });
+
+test('the status names a file whose encoding is a guess', async () => {
+  const file = new File([Buffer.from(lesson('Größe ändern'), 'latin1')], 'lesson.md');
+  const importer = new Importer(imports);
+  await importer.openFiles([{ name: 'lab/lesson.md', file }]);
+  expect(importer.status).toContain('Added 1 lesson. lab/lesson.md is not Unicode and was read as windows-1252.');
+  expect(await listed()).toEqual(['Größe ändern 0']);
+});

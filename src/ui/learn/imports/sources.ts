@@ -18,10 +18,14 @@ const maxScenarios = 500;
 const concurrentReads = 32;
 const inAssetsFolder = /(^|\/)assets\//;
 
+/** Called for each file that is not Unicode. */
+export type OnGuess = (path: string, codePage: string) => void;
+
 /** `entries` have the size 0 if it is unknown. `readFile` resolves to undefined if a file does not exist. */
 async function readLessons(
   entries: readonly { path: string; size: number }[],
   readFile: (path: string) => Promise<Uint8Array | undefined>,
+  onGuess: OnGuess | undefined,
 ): Promise<Texts> {
   const sizes = new Map(entries.map(({ path, size }) => [path, size]));
   const aliases = aliasesOf([...sizes.keys()]);
@@ -44,6 +48,7 @@ async function readLessons(
   };
   const add = async (path: string, bytes: Uint8Array) => {
     const decoded = await decodeDocument(bytes);
+    if (decoded?.codePage) onGuess?.(path, decoded.codePage);
     const keepsBytes = !decoded && (isRaster(path) || inAssetsFolder.test(path));
     texts[path] = keepsBytes ? binaryMark + base64OfBytes(bytes) : (decoded?.text ?? decodeText(bytes));
     remaining -= bytes.length;
@@ -96,29 +101,34 @@ async function readLessons(
 
 const bytesOf = async (from: Blob | Response) => new Uint8Array(await from.arrayBuffer());
 
-async function unzip(bytes: Uint8Array): Promise<Texts> {
+async function unzip(bytes: Uint8Array, onGuess: OnGuess | undefined): Promise<Texts> {
   const { listZip } = await import('./zip.ts');
   const entries = new Map((await listZip(bytes)).map((entry) => [entry.path, entry]));
-  return readLessons([...entries.values()], async (path) => entries.get(path)?.read());
+  return readLessons([...entries.values()], async (path) => entries.get(path)?.read(), onGuess);
 }
 
 /** Reads the files of a folder, or a single zip archive. */
-export async function fromFiles(files: readonly { name: string; file: File }[]): Promise<Texts> {
+export async function fromFiles(files: readonly { name: string; file: File }[], onGuess?: OnGuess): Promise<Texts> {
   const [only] = files;
-  if (files.length === 1 && only && /\.zip$/i.test(only.name)) return unzip(await bytesOf(only.file));
+  if (files.length === 1 && only && /\.zip$/i.test(only.name)) return unzip(await bytesOf(only.file), onGuess);
   return readLessons(
     files.map(({ name, file }) => ({ path: name, size: file.size })),
     async (path) => {
       const found = files.find(({ name }) => name === path);
       return found && bytesOf(found.file);
     },
+    onGuess,
   );
 }
 
 const encodePath = (path: string) => path.split('/').map(encodeURIComponent).join('/');
 
 /** Reads a GitHub repository, a zip archive, or a Markdown file with its diagrams. */
-export async function fromUrl(href: string, get: (url: string) => Promise<Response>): Promise<Texts> {
+export async function fromUrl(
+  href: string,
+  get: (url: string) => Promise<Response>,
+  onGuess?: OnGuess,
+): Promise<Texts> {
   const url = URL.canParse(href) ? new URL(href) : undefined;
   if (!url || !/^https?:$/.test(url.protocol)) throw new Error('The URL must start with https://');
   const download = async (from: string) => {
@@ -133,6 +143,7 @@ export async function fromUrl(href: string, get: (url: string) => Promise<Respon
     return readLessons(
       files.map(({ path, size }) => ({ path: folder + path, size })),
       (path) => download(base + encodePath(path.slice(folder.length))),
+      onGuess,
     );
   }
   const bytes = await download(url.href);
@@ -140,14 +151,15 @@ export async function fromUrl(href: string, get: (url: string) => Promise<Respon
   if (/\.md$/i.test(url.pathname)) {
     const folder = `${decodeURIComponent(url.pathname.split('/').at(-2) || 'lesson')}/`;
     const lesson = `${folder}lesson.md`;
-    return readLessons([{ path: lesson, size: bytes.length }], async (path) => {
+    const readFile = async (path: string) => {
       if (path === lesson) return bytes;
       const sibling = new URL(encodePath(path.slice(folder.length)), url);
       // Object stores return 403 for a missing file.
       return download(sibling.href).catch(() => undefined);
-    });
+    };
+    return readLessons([{ path: lesson, size: bytes.length }], readFile, onGuess);
   }
   const hasZipSignature = bytes[0] === 0x50 && bytes[1] === 0x4b;
   if (!hasZipSignature) throw new Error('The URL is not a GitHub repository, a zip archive or a lesson.md file.');
-  return unzip(bytes);
+  return unzip(bytes, onGuess);
 }
