@@ -108,7 +108,7 @@ export async function checkCourse({ flags, args, entry }: Call): Promise<void> {
   const target = readTarget(args[0]!, builtSite());
   const { site, source, problems } = target;
   await checkFiles(target);
-  const packaging = source && courseCharts(source, source.course.charts);
+  const packaging = source && courseCharts(source, source.course.charts, problems);
   const charts = await packaging?.catch((error) => {
     problems.errors.push(messageOf(error));
     return undefined;

@@ -48,6 +48,21 @@ test('publishes only what the course uses, and the same bytes each time', async 
   expect(await publish()).toEqual(files);
 });
 
+test('a chart in a code page is published as UTF-8, with a warning', async () => {
+  const { course, edit, publish, printed } = setUp();
+  edit('course.yaml', '# charts', 'charts');
+  const inCodePage = (text: string) => Buffer.from(text, 'latin1');
+  writeFiles(course, {
+    'charts/shop/Chart.yaml': inCodePage(`${chart}description: Bücher für alle\n`),
+    'charts/shop/values.yaml': inCodePage('title: Grüße\n'),
+  });
+  const files = await publish();
+  const index = files['course/charts/index.yaml']!;
+  expect(index).toContain('Bücher für alle');
+  expect(files[`course/charts/${/\w+\.tgz/.exec(index)}`]).toContain('title: Grüße');
+  expect(printed.join('\n')).toContain('values.yaml:1: not Unicode, so it was read as windows-1252');
+});
+
 test('the title stays text', async () => {
   const { edit, publish } = setUp();
   const title = 'R&D </title> "$&" <b>';

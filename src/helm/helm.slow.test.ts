@@ -162,3 +162,17 @@ test.each(['plugin list', 'registry login registry.example', 'package . --sign']
     expect((await chart('').run(`helm ${line}`)).stderr).toContain('not supported');
   },
 );
+
+test.each([
+  ['Chart.yaml', '', 'cannot load Chart.yaml'],
+  ['values.yaml', '', 'cannot load values.yaml'],
+  ['charts/app/values.yaml', '', 'subchart app: cannot load values.yaml'],
+  ['mine.yaml', '-f mine.yaml', 'failed to parse mine.yaml'],
+])('%s is read as UTF-16, and refused in a code page', async (file, flags, message) => {
+  const text = `${metadata}description: café au lait\n`;
+  const render = (bytes: Uint8Array) =>
+    chart('kind: ConfigMap', { 'charts/app/Chart.yaml': metadata, [file]: bytes }).run(`helm template . ${flags}`);
+  expect(await render(Buffer.from(`\ufeff${text}`, 'utf16le'))).toMatchObject({ code: 0 });
+  const { stderr } = await render(Buffer.from(text, 'latin1'));
+  expect(stderr).toContain(`${message}: invalid UTF-8 octet. Save the file as UTF-8`);
+});

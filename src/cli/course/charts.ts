@@ -10,10 +10,12 @@ import { digestOf, type IndexEntry } from '../../helm/repository.ts';
 import { matchingVersions } from '../../helm/semver.ts';
 import { asJson } from '../../kubectl/object.ts';
 import type { Course } from '../../lessons/courses/format.ts';
+import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import { wrapError } from '../../lib/errors.ts';
 import { groupBy } from '../../lib/group-by.ts';
 import { isUnpublished, listFiles, resolveInside } from './folder.ts';
+import type { Problems } from './problems.ts';
 import type { CourseFolder } from './read.ts';
 import { checkSize, contentHash, type SiteFiles } from './site-files.ts';
 
@@ -51,20 +53,36 @@ async function loadChart(folder: string, path: string): Promise<Chart> {
   return loadPath(helmIo(byStandardName), '.');
 }
 
-export async function courseCharts({ folder, file }: CourseFolder, charts: Course['charts']): Promise<SiteFiles> {
+/** The files of a chart and its subcharts that Helm reads as text. */
+const helmSource = /^(charts\/[^/]+\/)*((Chart|values|requirements)\.yaml$|values\.schema\.json$|(templates|crds)\/)/;
+
+/** Converts a source file in a code page, which Helm would refuse. */
+function asUnicode(name: string, bytes: Uint8Array, problems: Problems): Uint8Array {
+  if (!helmSource.test(name) || decodeUnicode(bytes) !== undefined) return bytes;
+  const text = problems.decode(name, bytes);
+  return text === undefined ? bytes : Buffer.from(text);
+}
+
+export async function courseCharts(
+  { folder, file }: CourseFolder,
+  charts: Course['charts'],
+  problems: Problems,
+): Promise<SiteFiles> {
   const site: SiteFiles = new Map();
   const index = new Map<string, IndexEntry>();
   async function add(path: string): Promise<void> {
     const { metadata, files } = requireDependencies(await loadChart(folder, path));
     if (index.has(chartId(metadata))) throw new Error(`the course already has the chart ${chartId(metadata)}`);
-    const published = [...files].filter(([name]) => !name.split('/').some(isUnpublished));
+    const published = [...files]
+      .filter(([name]) => !name.split('/').some(isUnpublished))
+      .map(([name, bytes]) => [name, asUnicode(name, bytes, problems.under(path))] as const);
     const archive = await pack(metadata.name, new Map(published), modificationTime);
     checkSize('its archive', archive);
     // Helm's limits apply only when a student unpacks it.
-    await loadArchive(helmIo(), archive);
+    const packed = await loadArchive(helmIo(), archive);
     const name = `${contentHash(archive)}.tgz`;
     site.set(`course/charts/${name}`, archive);
-    index.set(chartId(metadata), { ...metadata, urls: [name], digest: digestOf(archive) });
+    index.set(chartId(metadata), { ...packed.metadata, urls: [name], digest: digestOf(archive) });
   }
   for (const { path, line } of charts) await add(path).catch(wrapError(`${file}:${line}: ${path}`));
   if (index.size === 0) return site;

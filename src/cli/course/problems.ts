@@ -68,7 +68,11 @@ export class Problems {
 
   /** Undefined for a binary file. Warns if the encoding is a guess. */
   readText(name: string, file: string): string | undefined {
-    const bytes = readFileSync(file);
+    return this.decode(name, readFileSync(file));
+  }
+
+  /** Like `readText`, for a file that has been read. */
+  decode(name: string, bytes: Uint8Array): string | undefined {
     if (isBinary(bytes)) return undefined;
     const text = decodeUnicode(bytes);
     if (text !== undefined) return plainLines(text);

@@ -72,7 +72,7 @@ export async function courseSite(
   const json = Buffer.from(JSON.stringify(published));
   const path = `course/${contentHash(json)}.json`;
   checkSize(`${path}, which holds the lessons and the starter files in base64,`, json);
-  const files = (await courseCharts(read, course.charts)).set(path, json);
+  const files = (await courseCharts(read, course.charts, problems)).set(path, json);
   const outside = { env: process.env, ...options.outside, offline: options.offline };
   const images = await courseImages({ ...course, ...options, folder: read.folder, outside, problems });
   for (const warning of problems.warnings) warn(warning);

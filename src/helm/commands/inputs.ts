@@ -54,9 +54,17 @@ export function requireDependencies(chart: Chart): Chart {
   );
 }
 
+/** Loading a chart accepts invalid bytes, so that a course can convert them. */
+function requireUnicodeYaml({ files, subcharts }: Chart, prefix = ''): void {
+  for (const file of ['Chart.yaml', 'values.yaml'])
+    requireUnicode(files.get(file) ?? new Uint8Array(), `${prefix}cannot load ${file}`);
+  for (const subchart of subcharts)
+    requireUnicodeYaml(subchart, `${prefix}error unpacking subchart ${subchart.metadata.name}: `);
+}
+
 export async function installableChart(context: Context, reference: string): Promise<Chart> {
   const chart = await locateChart(context, reference);
-  requireUnicode(chart.files.get('values.yaml') ?? new Uint8Array(), 'cannot load values.yaml');
+  requireUnicodeYaml(chart);
   if (chart.metadata.type === 'library') throw new Error('library charts are not installable');
   if (chart.metadata.deprecated) context.io.stderr('WARNING: This chart is deprecated\n');
   if (missingDependencies(chart).length === 0 || !context.flags.bool('dependency-update'))

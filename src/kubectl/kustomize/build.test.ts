@@ -99,3 +99,16 @@ test('LoadRestrictionsNone allows files outside the root', async () => {
   expect(await buildKustomization(io, 'app', { rootOnly: false })).toHaveLength(1);
   expect(io.stderr).not.toHaveBeenCalled();
 });
+
+test.each([
+  ['pod.yaml', pod],
+  ['kustomization.yaml', 'resources: [pod.yaml]'],
+])('%s is read as UTF-16, and refused in a code page', async (name, content) => {
+  const text = `# café au lait\r\n${content}`;
+  const build = (bytes: Uint8Array) => {
+    const files = memoryFiles({ 'kustomization.yaml': 'resources: [pod.yaml]', 'pod.yaml': pod, [name]: bytes });
+    return buildKustomization({ ...ioWith(''), files }, '.');
+  };
+  expect(await build(Buffer.from(`\ufeff${text}`, 'utf16le'))).toMatchObject([{ kind: 'Pod' }]);
+  await expect(build(Buffer.from(text, 'latin1'))).rejects.toThrow(`${name}: invalid UTF-8 octet`);
+});
