@@ -58,20 +58,6 @@ const rawImports = {
 };
 
 /**
- * The shell finds its WebAssembly programs and their worker relative to its sources.
- * @param {string} folder
- * @returns {import('esbuild').Plugin}
- */
-const sourceUrls = (folder) => ({
-  name: 'source-urls',
-  setup: (build) =>
-    build.onLoad({ filter: /shell.wasm.(assets|programs.manifest)\.ts$/ }, ({ path }) => {
-      const url = `new URL(${JSON.stringify(relative(realpathSync(folder), path))}, import.meta.url)`;
-      return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: 'ts' };
-    }),
-});
-
-/**
  * Path of the bundle of `entry` (relative to the repository), made now if it is not fresh.
  * @param {string} entry
  * @returns {Promise<string>}
@@ -105,7 +91,10 @@ export async function bundle(entry) {
     target: 'node20',
     metafile: true,
     logLevel: 'error',
-    plugins: [rawImports, sourceUrls(folder)],
+    plugins: [rawImports],
+    // These select and configure src/cli/checkout-assets.ts. "module" is esbuild's default.
+    conditions: ['drydock-checkout', 'module'],
+    define: { checkoutFromBundle: JSON.stringify(relative(realpathSync(folder), root)) },
     external: ['bufferutil', 'utf-8-validate', 'jq-wasm'],
     // Bundled CommonJS packages ask for Node's own modules.
     banner: {

@@ -1,5 +1,5 @@
-// Locates the shell's WebAssembly programs in the page and in a checkout. Import it as "#shell-assets", for which the
-// packed command has src/cli/packed-assets.ts instead.
+// Locates the shell's WebAssembly programs in the page and in tests. Import it as "#shell-assets", for which the
+// bundled command has src/cli/packed-assets.ts or checkout-assets.ts instead.
 
 /** `url` is the one in the manifest. */
 export const programUrl = (url: URL): URL => url;
@@ -9,10 +9,10 @@ export const jqOptions = (): { wasmURL?: URL } => ({});
 
 /**
  * The utility worker as one script, for Node.js, where a TypeScript loader would have to start again in each thread.
- * Modules are loaded at run time to keep them out of the page's bundle.
+ * Modules are loaded at run time to keep them out of the page's bundle. `source` is this file's URL.
  */
-export function workerScript(): string {
-  const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+export function workerScript(source: string | URL = import.meta.url): string {
+  const load = process.getBuiltinModule('node:module').createRequire(source);
   const { buildSync }: typeof import('esbuild') = load('esbuild');
   const entryPoints = [load.resolve('../../../workers/utility.ts')];
   return buildSync({ entryPoints, bundle: true, write: false }).outputFiles[0]!.text;
