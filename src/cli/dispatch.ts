@@ -13,6 +13,9 @@ function parse(call: ReturnType<typeof findCall<Command>>): string[] {
   const { args } = call.parse(undefined, (message) => new CliError(message));
   if (command.commands && args.length > 0) throw new CliError(`unknown command "${args[0]}" for "${path}"`);
   if (flags.bool('help')) return args;
+  // Otherwise `--course $UNSET --offline` would drop --offline.
+  const [name] = flags.given.find(([, value]) => value.startsWith('--')) ?? [];
+  if (name) throw new CliError(`flag needs an argument: --${name}`);
   const [min, max] = command.arity ?? [0, 0];
   if (args.length > max) throw new CliError(`unexpected argument "${args[max]}": expected drydock ${command.use}`);
   if (args.length < min) throw new CliError(`missing argument: expected drydock ${command.use}`);

@@ -11,6 +11,10 @@ test('a subcommand is refused, since class would listen on every address', () =>
   expect(() => read(['--offline', 'class'])).toThrow('unexpected argument "class"');
 });
 
+test('a flag without its value does not take the next flag', () => {
+  expect(() => read(['--allow', '--offline'])).toThrow('flag needs an argument: --allow');
+});
+
 test('mirrors are read in their order, and one without a scheme is refused', () => {
   const flags = ['--registry-mirror=https://a.lan', '--registry-mirror', 'ghcr.io=https://b.lan'];
   expect(read(flags).outside.mirrors.map(({ registry }) => registry)).toEqual(['docker.io', 'ghcr.io']);
