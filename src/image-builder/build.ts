@@ -1,6 +1,6 @@
 // One image build: runs the stages that the target needs, and reports progress in BuildKit's plain format.
 
-import { fullName } from '../cri/image-reference.ts';
+import { fullName, parseImageReference } from '../cri/image-reference.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import type { Entry, FileTree } from '../image-store/file-tree.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
@@ -10,10 +10,16 @@ import { declareArgs, platform, predefinedArgs } from './arguments.ts';
 import { type Dockerfile, findStage, labelOf, parseDockerfile, parseTrigger, type Stage } from './dockerfile.ts';
 import { expand, type Scope } from './expand.ts';
 import type { BuildHost, BuildImages, RunStep, SolveOptions } from './host.ts';
-import { flagValues, type Instruction } from './instruction.ts';
+import { flagValues, type Instruction, originsOf } from './instruction.ts';
 import { ExpansionBudget } from './limits.ts';
 import { DockerfileError, withHint } from './problems.ts';
 import { StageBuilder } from './stage.ts';
+
+function checkImageName(name: string): void {
+  const reference = parseImageReference(name);
+  if (!('error' in reference)) return;
+  throw new Error(`failed to parse stage name "${name}": ${reference.error}`);
+}
 
 const scratch: OciImage = {
   document: {
@@ -64,6 +70,7 @@ export class Build {
 
     const stage = stages.findLast(({ name }) => !target || name === target.toLowerCase());
     if (!stage) throw new Error(`target stage "${target}" could not be found`);
+    for (const each of stages) await this.checkImageNames(each);
     const { image } = await this.buildStage(stage);
 
     const { config = {} } = image.document;
@@ -155,18 +162,33 @@ export class Build {
     return image;
   }
 
+  private parentOf(stage: Stage, base: string): Stage | undefined {
+    const { stages } = this.dockerfile;
+    return stages.slice(0, stages.indexOf(stage)).findLast(({ name }) => name === base.toLowerCase());
+  }
+
+  /** BuildKit also checks them in the stages that it does not build. */
+  private async checkImageNames(stage: Stage): Promise<void> {
+    await this.at(stage.from, async () => {
+      const base = this.expandGlobal(stage.base);
+      if (!base) throw new Error(`base name (${stage.base}) should not be blank`);
+      if (!this.parentOf(stage, base)) checkImageName(base);
+    });
+    for (const instruction of stage.instructions) {
+      const images = originsOf(instruction).filter((from) => from && !findStage(this.dockerfile.stages, from));
+      for (const image of images) await this.at(instruction, async () => checkImageName(image));
+    }
+  }
+
   /** Applies FROM, which names an earlier stage, an image or "scratch". */
   private async startStage(stage: Stage, title: string): Promise<StageBuilder> {
     const base = this.expandGlobal(stage.base);
-    if (!base) throw new Error(`base name (${stage.base}) should not be blank`);
     for (const wanted of flagValues(stage.from, 'platform').map(this.expandGlobal)) {
       if (wanted === platform.PLATFORM) continue;
       await this.host.print(`WARNING: --platform=${wanted} has no effect: the nodes are ${platform.PLATFORM}\n`);
     }
 
-    const { stages } = this.dockerfile;
-    const earlier = stages.slice(0, stages.indexOf(stage));
-    const parent = earlier.findLast(({ name }) => name === base.toLowerCase());
+    const parent = this.parentOf(stage, base);
     if (parent) return new StageBuilder(this, await this.buildStage(parent));
 
     const image = base === 'scratch' ? scratch : await this.pull(base, title);

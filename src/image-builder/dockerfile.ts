@@ -68,7 +68,7 @@ export function parseTrigger(trigger: string, line: number): Instruction {
   return instruction;
 }
 
-/** BuildKit checks a trigger only when it runs. */
+/** For the mistakes that BuildKit finds only when the trigger runs. */
 function triggerWarning(instruction: Instruction): string | undefined {
   try {
     return warningAbout(parseTrigger(triggerOf(instruction), instruction.line));

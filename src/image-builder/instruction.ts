@@ -38,7 +38,7 @@ const flagsByKeyword = new Map<string, string[]>([
 const booleanFlags = ['link', 'parents', 'keep-git-dir', 'unpack'];
 const repeatableFlags = ['mount', 'exclude'];
 
-const takesJson = /^(RUN|CMD|ENTRYPOINT|SHELL|COPY|ADD|VOLUME)$/;
+export const takesJson = /^(RUN|CMD|ENTRYPOINT|SHELL|COPY|ADD|VOLUME)$/;
 const takesPaths = /^(COPY|ADD|VOLUME|EXPOSE)$/;
 const takesHeredocs = /^(RUN|COPY|ADD)$/;
 const mountOrigin = /(?:^|,)from=(?<from>[^,]+)/;
@@ -80,9 +80,11 @@ function readFlags(text: string, known: string[], escapeCharacter: string) {
   const flags: Flag[] = [];
   const seen = new Set<string>();
   let rest = text;
-  for (const word of splitWords(text, escapeCharacter)) {
-    if (!word.startsWith('--')) break;
-    rest = rest.slice(word.length).trimStart();
+  for (const written of splitWords(text, escapeCharacter)) {
+    if (!written.startsWith('--')) break;
+    // BuildKit reads flags as Latin-1, in which a no-break space starts with a letter.
+    const word = rest[written.length] === '\u00a0' ? `${written}Â` : written;
+    rest = rest.slice(written.length).trimStart();
     if (word === '--') break;
 
     const [name, value] = splitAssignment(unquote(word, escapeCharacter).slice('--'.length));

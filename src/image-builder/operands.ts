@@ -3,16 +3,21 @@
 import { parseDurationNanos } from '../api/time.ts';
 import type { HealthConfig } from '../image-store/oci-image.ts';
 import { parseHeredocMarker } from './heredocs.ts';
-import { execForm, flagValues, type Instruction, originsOf, splitKeyword } from './instruction.ts';
+import { execForm, flagValues, type Instruction, originsOf, splitKeyword, takesJson } from './instruction.ts';
 import { withHint } from './problems.ts';
 import { jsonArray, splitAssignment } from './words.ts';
 
 const minIntervalNanos = 1_000_000n;
 const maxRetries = 2 ** 31 - 1;
+const leadingFlags = /^(--\S*\s*)+/;
 const aliasStageHint = 'Add FROM $VARIABLE AS source above this stage, and use from=source here.';
 
 /** The names and values of ENV or LABEL, in either form. */
-export function pairsOf({ keyword, rest, operands }: Instruction): [name: string, value: string][] {
+export function pairsOf({
+  keyword,
+  rest,
+  operands,
+}: Pick<Instruction, 'keyword' | 'rest' | 'operands'>): [name: string, value: string][] {
   const [first = ''] = operands;
   if (!first.includes('=')) {
     const [name, value] = splitKeyword(rest);
@@ -23,7 +28,6 @@ export function pairsOf({ keyword, rest, operands }: Instruction): [name: string
     if (value === undefined) {
       throw new Error(`Syntax error - can't find = in ${JSON.stringify(name)}. Must be of the form: name=value`);
     }
-    if (!name) throw new Error(`${keyword} names can not be blank`);
     return [name, value];
   });
 }
@@ -83,6 +87,23 @@ export function triggerOf({ rest, heredocs }: Instruction): string {
   return [rest, ...heredocs.map(({ name, body }) => body + name)].join('\n');
 }
 
+/** BuildKit checks the syntax of a trigger's operands at once, and all else when the trigger runs. */
+function checkTrigger(instruction: Instruction): void {
+  triggerOf(instruction);
+  const [word, afterKeyword] = splitKeyword(instruction.rest);
+  const keyword = word.toUpperCase();
+  const rest = afterKeyword.replace(leadingFlags, '');
+  if (takesJson.test(keyword)) execForm(rest);
+  if (keyword === 'HEALTHCHECK') execForm(splitKeyword(rest)[1]);
+  if (/^(ENV|LABEL)$/.test(keyword) && rest && rest === afterKeyword) {
+    pairsOf({ keyword, rest, operands: instruction.operands.slice(1) });
+  }
+}
+
+function checkPairs(instruction: Instruction): void {
+  if (pairsOf(instruction).some(([name]) => !name)) throw new Error(`${instruction.keyword} names can not be blank`);
+}
+
 function checkCopy(instruction: Instruction): void {
   const { keyword, operands } = instruction;
   if (parseHeredocMarker(operands.at(-1) ?? '')) {
@@ -126,10 +147,10 @@ const checks: Record<string, (instruction: Instruction) => unknown> = {
   ADD: checkCopy,
   ARG: checkArg,
   COPY: checkCopy,
-  ENV: pairsOf,
+  ENV: checkPairs,
   HEALTHCHECK: healthcheckOf,
-  LABEL: pairsOf,
-  ONBUILD: triggerOf,
+  LABEL: checkPairs,
+  ONBUILD: checkTrigger,
   RUN: checkRun,
   SHELL: shellOf,
   VOLUME: ({ operands }) => checkVolumes(operands.map((path) => path.trim())),

@@ -8,9 +8,6 @@ import type { GeneratedDockerfile } from './dockerfile.ts';
 type Image = NonNullable<Outcome['image']>;
 type Verdict = 'same image' | 'both refuse' | 'warning' | 'known difference' | 'a RUN failed' | 'different';
 
-/** The warnings about what BuildKit refuses at once, although it is only a trigger or an unused name. */
-const disagreement = /this trigger will fail|no-break space|typographic quote/;
-
 /** Each is stated in docs/docker/build-reference.md. */
 function withKnownDifferences(key: string, value: unknown): unknown {
   if (typeof value !== 'string') return value;
@@ -42,7 +39,7 @@ export async function compareBuilds(input: GeneratedDockerfile, real: Outcome, o
   if (real.error?.includes('did not complete successfully')) return 'a RUN failed';
   if (ours.error) return real.error && (await namesSlip(input, ours)) ? 'both refuse' : 'different';
   const warnings = ours.warnings?.join() ?? '';
-  if (!real.image) return disagreement.test(warnings) ? 'warning' : 'different';
+  if (!real.image) return 'different';
   if (isDeepStrictEqual(real.image, ours.image)) return 'same image';
 
   const files = withoutSkippedDirectories(real.image, ours);
