@@ -1,10 +1,12 @@
 // docker and podman in the terminal's shell, against two Linux nodes.
 
+import { unpackTar } from 'modern-tar';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { why } from '../../test/integration/support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../test/integration/support/index.ts';
 import { defaultClusterConfig } from '../cluster/config/config.ts';
 import { connectNode } from '../cluster/node-client.ts';
+import { OciLayout, tarOf } from '../image-store/testing/oci-layout.ts';
 import { skipIf } from '../lib/testing/skip.ts';
 import { noImage } from '../machine/testing/image.ts';
 import { nodeFileSystem } from '../shell/commands/ssh/node-file-system.ts';
@@ -181,6 +183,39 @@ CMD ["./start.sh"]`,
     await failure('podman inspect saved:1');
     expect(await ok('base64 -d saved | docker load')).toBe('Loaded image: localhost/saved:1\n');
     expect(await ok('podman images -q --no-trunc saved')).toBe(`sha256:${id}`);
+  });
+
+  test('an image with settings that a build now refuses still loads and runs', async () => {
+    // An earlier builder stored these for STOPSIGNAL SIGFOO, HEALTHCHECK --interval=1us and ONBUILD CMD ["a", 1].
+    const config = {
+      Env: ['PATH=/bin'],
+      StopSignal: 'SIGFOO',
+      Healthcheck: { Test: ['CMD-SHELL', 'true'], Interval: 1000 },
+      OnBuild: ['CMD ["a", 1]'],
+      Entrypoint: ['/run.sh'],
+    };
+    const saved = await unpackTar(
+      Buffer.from(await ok('docker pull -q busybox >&2; docker save busybox | base64'), 'base64'),
+    );
+    const read = (path: string) => Buffer.from(saved.find(({ header }) => header.name === path)!.data!);
+    const [{ Config, Layers }] = JSON.parse(String(read('manifest.json')));
+    const document = { ...JSON.parse(String(read(Config))), config };
+
+    const layout = new OciLayout();
+    // It also made a copied script executable.
+    const script = layout.add(await tarOf({ 'run.sh': '#!/bin/sh\necho stored\nexec sleep "$1"\n' }, 0o755));
+    document.rootfs.diff_ids.push(script.digest);
+    const layers = [...Layers.map((path: string) => layout.add(read(path))), script];
+    const manifest = layout.add({ config: layout.add(document), layers });
+    const archive = await layout.archive([{ ...manifest, annotations: { 'io.containerd.image.name': 'stored:1' } }]);
+    await ok('base64 -d | docker load', Buffer.from(archive).toString('base64'));
+
+    expect(await ok('docker run --rm stored:1 0')).toBe('stored\n');
+    await ok('docker run -d --name stored stored:1 600; docker stop -t 1 stored && docker rm stored');
+    await ok('kubectl run stored --image=stored:1 --image-pull-policy=Never -- 600');
+    await ok('kubectl wait --for=condition=Ready pod/stored --timeout=120s');
+    await expect.poll(() => ok('kubectl logs stored'), { timeout: 30_000 }).toBe('stored\n');
+    await ok('kubectl delete pod stored --grace-period=1; docker rmi stored:1');
   });
 
   test.each([
