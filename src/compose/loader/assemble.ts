@@ -1,16 +1,17 @@
 // Merges the documents of a project with the projects that they include and the services that they extend.
 
 import { dirname } from '../../files/path.ts';
+import { errorsIn, refuseDeferred } from './deferred-errors.ts';
 import { Inheritance } from './extends.ts';
 import { includes } from './file-references.ts';
 import { asAssignments, isAssignmentList, merge, removeTagged } from './merge.ts';
+import { uniqueMounts } from './mounts.ts';
 import { resolveVariables } from './normalize.ts';
 import { type OpenDocument, openDocument, type ProjectContext } from './open-document.ts';
-import { childScope, errorAt, ownValue, type Path } from './rules.ts';
+import { childScope, errorAt, InheritedError, ownValue, type Path } from './rules.ts';
 import { isMapping } from './scalars.ts';
-import { composeFile, type Model } from './schema.ts';
+import { composeFile, type Model, type Service } from './schema.ts';
 import type { Source } from './source.ts';
-import { refuseUnsupported } from './unsupported.ts';
 
 type Include = ReturnType<typeof includes>[number];
 type Merged = Partial<Model>;
@@ -49,7 +50,7 @@ async function loadIncluded(include: Include, at: Path, outer: ProjectContext, i
 async function mergeIncluded(document: OpenDocument, context: ProjectContext, including: string[]): Promise<Merged> {
   const { source, value, scope } = document;
   const entries = includes(ownValue(value, 'include') ?? [], childScope(scope, 'include'));
-  refuseUnsupported(entries, context.reporter);
+  refuseDeferred(entries, context.reporter);
 
   const merged = {};
   for (const [index, include] of [...entries.entries()].reverse()) {
@@ -85,7 +86,27 @@ async function inheritedBy(document: OpenDocument, context: ProjectContext, incl
   return inherited as Merged;
 }
 
-/** Each document overrides those before it. The result may still hold unsupported keys. */
+/** Does what Compose does after each document, for the services that it names or includes. */
+function finishServices(
+  merged: Merged,
+  inherited: Merged,
+  { value, scope }: OpenDocument,
+  context: ProjectContext,
+): void {
+  const { documents, reporter } = context;
+  const written = ownValue(value, 'services');
+  for (const name of Object.keys({ ...inherited.services, ...(isMapping(written) && written) })) {
+    const service = ownValue(merged.services, name) as Service | undefined;
+    if (Array.isArray(service?.volumes)) service.volumes = uniqueMounts(service.volumes, scope);
+    if (ownValue(ownValue(written, name), 'extends') === undefined) continue;
+    const errors = [...errorsIn(service)].filter((error) => error instanceof InheritedError);
+    if (errors.length === 0) continue;
+    reporter.sources = [...documents.byFile.values()].flat();
+    refuseDeferred(errors, reporter);
+  }
+}
+
+/** Each document overrides those before it. The result may still hold deferred errors. */
 export async function assemble(sources: Source[], context: ProjectContext, including: string[] = []): Promise<Merged> {
   const merged = {};
   for (const source of sources) {
@@ -95,6 +116,7 @@ export async function assemble(sources: Source[], context: ProjectContext, inclu
     removeTagged(merged, source.value, scope);
     merge(merged, inherited, scope);
     merge(merged, composeFile(document.value, scope), scope);
+    finishServices(merged, inherited, document, context);
   }
   return merged;
 }

@@ -1,12 +1,13 @@
 // The rules for names with values, such as variables and labels, which are written as a mapping or as NAME=VALUE.
 
 import { asAssignments } from './merge.ts';
-import { fail, nullable, type Rule, type Scope, scalar, table } from './rules.ts';
+import { DeferredError, nullable, type Rule, type Scope, scalar, table } from './rules.ts';
 import { parseAssignment } from './short-syntax.ts';
 
 function parseVariable(item: string, scope: Scope): [string, string | null] {
   const [name, value] = parseAssignment(item);
-  if (/\s$/.test(name)) fail(scope, `declares "${name}" with a trailing space: write NAME=value`);
+  if (/\s$/.test(name))
+    throw new DeferredError(scope.path, `declares "${name}" with a trailing space: write NAME=value`);
   return [name, value];
 }
 

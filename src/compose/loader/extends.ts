@@ -1,12 +1,12 @@
 // Finds what the services of a document inherit through `extends`.
 
 import { dirname } from '../../files/path.ts';
+import { refuseDeferred } from './deferred-errors.ts';
 import { extension } from './file-references.ts';
 import { copyOf, merge, removeTagged } from './merge.ts';
 import { type OpenDocument, openDocument, type ProjectContext } from './open-document.ts';
 import { errorAt, ownValue } from './rules.ts';
 import { service } from './schema.ts';
-import { refuseUnsupported } from './unsupported.ts';
 
 /** A service of one file. */
 interface Definition {
@@ -66,7 +66,7 @@ export class Inheritance {
     const path = ['services', name, 'extends'];
     reporter.sources = [document.source];
     const reference = extension(extendsIn(document, name), { ...document.scope, path });
-    refuseUnsupported(reference, reporter);
+    refuseDeferred(reference, reporter);
     if (!reference.service) throw errorAt(path, `extends.${name}.service is required`);
 
     const parent = { name: reference.service, file, documents };
@@ -84,7 +84,7 @@ export class Inheritance {
   private async open(file: string, namedAt: string[]): Promise<OpenDocument[]> {
     if (!this.opened.has(file)) {
       const sources = await this.context.documents.read(file, namedAt);
-      const context = { ...this.context, folder: dirname(file) };
+      const context = { ...this.context, folder: dirname(file), isExtendedFile: true };
       this.opened.set(
         file,
         sources.map((source) => openDocument(source, context)),

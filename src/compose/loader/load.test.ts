@@ -71,6 +71,19 @@ describe('an override', () => {
     expect((await load(base, override)).web).toMatchObject(expected);
   });
 
+  test.for<[string, string, object]>([
+    ['hostname: 2024-01-15', 'hostname: web', { hostname: 'web' }],
+    ['command: echo (a)', 'command: echo a', { command: ['echo', 'a'] }],
+    ['restart: never', 'restart: always', { restart: 'always' }],
+    ['environment: [A = 1]', 'environment: !override [A=1]', { environment: { A: '1' } }],
+  ])('removes the error in %s', async ([base, override, expected]) => {
+    expect((await load(base, override)).web).toMatchObject(expected);
+  });
+
+  test('comes too late for an error that the schema finds', async () => {
+    await expect(load('user: 1000', 'user: root')).rejects.toThrow('user must be a string');
+  });
+
   test('may be a second document', async () => {
     const { services } = await loadFiles({ 'compose.yaml': `${withImage()}\n---\n${composeFile('user: www')}` });
     expect(services['web']).toMatchObject({ image: 'nginx', user: 'www' });
@@ -106,6 +119,9 @@ test.for([
   ['ports: [80/http]', 'invalid proto: http'],
   ['depends_on: {web: {required: true}}', "missing property 'condition': add condition: service_started"],
   ['tmpfs: [/a, /b]\n    volumes: [/b]', 'volumes[0]: target /b already mounted as services.web.tmpfs[1]'],
+  ['volumes: [/a, {type: volume, target: /a/}]', 'volumes[1]: target /a already mounted as services.web.volumes[0]'],
+  ['ports: [{target: 80}, {target: 080}]', 'ports has equal items'],
+  ['hostname: 2024-01-15', 'services.web.hostname must be a string: put it in quotes'],
   ['container_name: web\n    scale: 2', 'container name must be unique'],
   ['depends_on: [db]\n  db: {image: db, profiles: [data]}', 'undefined service "db": invalid compose project. Enable'],
   ['volumes: [d:/data]\nvolumes: {d: }', 'a volume name with at least two letters'],
@@ -149,12 +165,6 @@ test.for<[string, string, number, RegExp]>([
     message: expect.stringMatching(cause),
     at: { line },
   });
-});
-
-test('warns about a port whose target is spelled in two ways', async () => {
-  const { web, warnings } = await load('ports: [{target: "443"}, {target: "0443"}]');
-  expect(web.ports).toHaveLength(1);
-  expect(warnings).toEqual([expect.stringContaining('Docker Compose may refuse')]);
 });
 
 describe('limits', () => {

@@ -4,6 +4,7 @@ import { absolute, basename, dirname } from '../../files/path.ts';
 import { assemble } from './assemble.ts';
 import { checkConsistency } from './consistency.ts';
 import { defaultFiles, type Read } from './default-files.ts';
+import { refuseDeferred } from './deferred-errors.ts';
 import { ComposeDocuments } from './documents.ts';
 import { ProjectFiles } from './files.ts';
 import { normalize } from './normalize.ts';
@@ -14,7 +15,6 @@ import { type Problem, Reporter } from './reporter.ts';
 import { errorAt, ownValue, type Path } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Source } from './source.ts';
-import { refuseUnsupported } from './unsupported.ts';
 
 export interface Project {
   /** Has only the services that the profiles enable. */
@@ -95,7 +95,7 @@ class Loader {
     const profiles = this.activeProfiles();
     const active = Object.keys(enabledServices(model.services, profiles));
     model.services = enabledServices(model.services, [...profiles, ...profilesOf(model.services, named)]);
-    normalize(model, folder, this.variables.at([]), (message, path) => this.reporter.warn(message, path));
+    normalize(model, folder, this.variables.at([]));
     checkConsistency(model, new Set(active), new Set(declared));
     checkReferences(model);
 
@@ -145,7 +145,7 @@ class Loader {
     const merged = await assemble(sources, { documents, reporter, variables, folder });
     const others = [...documents.byFile.values()].flat().filter((source) => !sources.includes(source));
     reporter.sources = [...others, ...sources];
-    refuseUnsupported(merged, reporter);
+    refuseDeferred(merged, reporter);
     return { ...merged, name } as Model;
   }
 

@@ -1,7 +1,7 @@
 // Applies a Compose file on top of the files before it. The merged model is changed in place, to keep time linear.
 
 import { valueOverhead } from './reporter.ts';
-import { errorAt, mapValues, ownValue, type Path, replacedLists, type Scope, Unsupported } from './rules.ts';
+import { DeferredError, errorAt, mapValues, ownValue, type Path, replacedLists, type Scope } from './rules.ts';
 import { isMapping } from './scalars.ts';
 import { entriesOf } from './yaml-values.ts';
 
@@ -59,6 +59,8 @@ export function removeTagged(base: unknown, written: unknown, context: Context):
 /** The second step is the name of a service or a resource, which may also start with x-. */
 const isInExtension = (path: Path) => path.some((step, depth) => depth !== 1 && String(step).startsWith('x-'));
 
+const isReplacedList = (path: Path) => replacedLists.includes(String(path.at(-1))) && !isInExtension(path);
+
 const jsonOf = (item: unknown) =>
   JSON.stringify(item, (_, value) => (typeof value === 'bigint' ? { integer: String(value) } : value));
 
@@ -78,7 +80,6 @@ function appendMissing(base: unknown[], override: unknown[]): void {
 /** normalize.ts later removes the items of a service that others replace. */
 function mergeLists(base: unknown[], override: unknown[], path: Path): unknown[] {
   if (isInExtension(path)) appendMissing(base, override);
-  else if (replacedLists.includes(String(path.at(-1)))) return override;
   else for (const item of override) base.push(item);
   return base;
 }
@@ -97,9 +98,10 @@ export function merge(base: unknown, override: unknown, context: Context): unkno
   if (base === undefined || override === undefined) return override;
   if (isHeldAsList.has(Object(base))) asAssignments(Object(base), true);
   if (override === null) return base;
-  if (override instanceof Unsupported) return override;
-  // Unlike a scalar, a list or a mapping would only add to the unsupported value.
-  if (base instanceof Unsupported && typeof override === 'object') return base;
+  if (override instanceof DeferredError) return override;
+  if (Array.isArray(override) && isReplacedList(context.path)) return override;
+  // Unlike a scalar, a list or a mapping would only add to the invalid value.
+  if (base instanceof DeferredError && typeof override === 'object') return base;
 
   if (isMapping(base) && isMapping(override)) {
     mergeMappings(base, override, context);

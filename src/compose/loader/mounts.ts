@@ -3,6 +3,7 @@
 import { cleanPath } from '../../files/path.ts';
 import {
   appendedList,
+  DeferredError,
   errorAt,
   fail,
   fields,
@@ -11,7 +12,6 @@ import {
   type Rule,
   type Scope,
   text,
-  Unsupported,
 } from './rules.ts';
 import { byteSize, flag, hostPath, number } from './value-rules.ts';
 
@@ -27,7 +27,8 @@ function parseMountOptions(optionText: string, scope: Scope) {
   }
   // Compose ignores an unknown option, so a misspelt "ro" would leave the mount writable.
   const unknown = options.find((option) => option && !plainOptions.includes(option) && !propagationMode.test(option));
-  if (unknown) throw new Unsupported(scope.path, `has the option "${unknown}", which is unknown or not supported here`);
+  if (unknown)
+    throw new DeferredError(scope.path, `has the option "${unknown}", which is unknown or not supported here`);
 
   const selinux = options.findLast((option) => option === 'z' || option === 'Z');
   const propagation = options.findLast((option) => propagationMode.test(option));
@@ -80,36 +81,32 @@ function checkMount(value: unknown, scope: Scope) {
   if (!type || !target) fail(scope, 'needs a type and a target, or SOURCE:TARGET');
   if (type === 'bind' && rest.source === undefined) fail(scope, 'needs a source, as its type is bind');
   if (type === 'bind') rest.source = hostPath(rest.source, scope);
-  return { type, ...rest, target };
+  return { type, ...rest, target: text(target, scope) };
 }
 
 type Mount = ReturnType<typeof checkMount>;
 
-/** Compose compares targets partly as they are written, so it may not see that /app/ replaces /app. */
-function warnAboutSpellings(targets: string[], { path, warn }: Pick<Scope, 'path' | 'warn'>): void {
-  if (new Set(targets).size === new Set(targets.map(cleanPath)).size) return;
-  const doubt = 'Docker Compose may keep another, or refuse the target as already mounted';
-  warn(`${path.join('.')} spells a target in two ways, and the last mount is used. ${doubt}`, path);
-}
+/** The mounts in the short syntax whose target is still as it was written. */
+const shortMounts = new WeakSet<Mount>();
 
-const writtenMounts = appendedList((value, scope) => ({
-  mount: checkMount(value, scope),
-  isShort: typeof value === 'string',
-}));
-
-const withCleanTarget = (mount: Mount): Mount => ({ ...mount, target: cleanPath(mount.target) });
+const writtenMounts = appendedList((value, scope) => {
+  const mount = checkMount(value, scope);
+  if (typeof value === 'string') shortMounts.add(mount);
+  return mount;
+});
 
 export const mounts: Rule<Mount[]> = (value, scope) => {
   const written = writtenMounts(value, scope);
-  const shortTargets = written.filter(({ isShort }) => isShort).map(({ mount }) => mount.target);
-  warnAboutSpellings(shortTargets, scope);
-  return written.map(({ mount, isShort }) => (isShort ? withCleanTarget(mount) : mount));
+  return scope.isExtendedFile ? uniqueMounts(written, scope) : written;
 };
 
-/** Takes the mounts of all files. Of those with one target, the last takes the place of the first. */
-export function uniqueMounts(merged: Mount[], context: Pick<Scope, 'path' | 'warn'>): Mount[] {
-  const targets = merged.map(({ target }) => target);
-  warnAboutSpellings(targets, context);
-  const byTarget = new Map(merged.map(withCleanTarget).map((mount) => [mount.target, mount]));
-  return [...byTarget.values()];
+export const withCleanTarget = (mount: Mount): Mount => ({ ...mount, target: cleanPath(mount.target) });
+
+/** Of the mounts with one target, the last takes the place of the first. */
+const lastByTarget = (all: Mount[]) => [...new Map(all.map((mount) => [mount.target, mount])).values()];
+
+/** Only the short syntax has its target cleaned yet, so a long /app/ does not replace /app, and is refused later. */
+export function uniqueMounts(merged: Mount[], { countSize }: Pick<Scope, 'countSize'>): Mount[] {
+  countSize(merged.length);
+  return lastByTarget(lastByTarget(merged).map((mount) => (shortMounts.has(mount) ? withCleanTarget(mount) : mount)));
 }

@@ -1,9 +1,9 @@
 // Fills in the defaults of the merged files, and removes the items that later ones replace.
 
-import { uniqueMounts } from './mounts.ts';
+import { withCleanTarget } from './mounts.ts';
 import { resourceKinds } from './references.ts';
 import { valueOverhead } from './reporter.ts';
-import { mapValues, type Scope } from './rules.ts';
+import { mapValues } from './rules.ts';
 import type { Model, Service } from './schema.ts';
 import type { Variables } from './variables.ts';
 
@@ -91,15 +91,13 @@ function normalizeService(service: Service, folder: string, variables: Values): 
   service.depends_on = { ...linkedDependencies(service), ...service.depends_on };
   for (const dependency of Object.values(service.depends_on)) dependency.required ??= true;
 
+  service.volumes &&= service.volumes.map(withCleanTarget);
   for (const secret of service.secrets ?? []) secret.target ??= `/run/secrets/${secret.source}`;
   removeReplacedItems(service);
 }
 
-export function normalize(model: Model, folder: string, variables: Values, warn: Scope['warn']): void {
-  for (const [name, service] of Object.entries(model.services)) {
-    normalizeService(service, folder, variables);
-    if (service.volumes) service.volumes = uniqueMounts(service.volumes, { path: ['services', name, 'volumes'], warn });
-  }
+export function normalize(model: Model, folder: string, variables: Values): void {
+  for (const service of Object.values(model.services)) normalizeService(service, folder, variables);
 
   model.networks = { default: {}, ...model.networks };
   for (const kind of resourceKinds) {

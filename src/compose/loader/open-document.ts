@@ -12,6 +12,7 @@ export interface ProjectContext {
   reporter: Reporter;
   variables: ProjectVariables;
   folder: string;
+  isExtendedFile?: boolean;
 }
 
 export interface OpenDocument {
@@ -22,12 +23,14 @@ export interface OpenDocument {
 }
 
 /** Also makes it the document that problems are located in. */
-export function openDocument(source: Source, { reporter, variables, folder }: ProjectContext): OpenDocument {
+export function openDocument(source: Source, context: ProjectContext): OpenDocument {
+  const { reporter, variables, folder, isExtendedFile = false } = context;
   reporter.sources = [source];
   const scope: Scope = {
     path: [],
     base: undefined,
     folder,
+    isExtendedFile,
     variable: (name) => variables.get(name),
     warn: (message, path) => reporter.warn(message, path),
     countSize: (characters) => reporter.countSize(characters),

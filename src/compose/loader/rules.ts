@@ -1,7 +1,7 @@
 // The building blocks of the schema. A rule checks a value and returns it in the long syntax.
 
 import { closest } from '../../kubectl/advice/finding.ts';
-import { isMapping, printScalar } from './scalars.ts';
+import { isMapping, printScalar, Timestamp } from './scalars.ts';
 
 export type Path = (string | number)[];
 
@@ -17,6 +17,8 @@ export interface Scope {
   base: unknown;
   /** The directory that relative paths start from. */
   folder: string;
+  /** Whether only `extends` reads the file. Compose checks such a service as a part of the one that extends it. */
+  isExtendedFile: boolean;
   /** A variable of the project, which differs in an included one. */
   variable(name: string): string | undefined;
   warn(message: string, path: Path): void;
@@ -41,16 +43,25 @@ export function fail({ path }: Pick<Scope, 'path'>, problem: string): never {
 }
 
 /**
- * A key or value whose effect is missing here. `fields` stores it in place of the value, so that an override can still
- * remove it. unsupported.ts refuses those that remain.
+ * A key or value that is unsupported here, or that Compose checks only after it has merged all files. `fields` stores
+ * the error in place of the value, so that an override can still remove it. deferred-errors.ts refuses those that remain.
  */
-export class Unsupported extends Error {
+export class DeferredError extends Error {
   readonly path: Path;
 
   constructor(path: Path, problem: string) {
     super(`${path.join('.')} ${problem}`);
     this.path = path;
   }
+}
+
+/** An error in an extended file, which only the extending service can still remove. */
+export class InheritedError extends DeferredError {}
+
+/** For what Compose's JSON schema refuses, which it applies after each document. */
+export function failSchema(scope: Scope, problem: string): never {
+  if (scope.isExtendedFile) throw new InheritedError(scope.path, problem);
+  return fail(scope, problem);
 }
 
 /** A key may have any name, even "constructor". */
@@ -78,8 +89,12 @@ export const scalar: Rule<string> = (value, scope) => {
 
 export const text: Rule<string> = (value, scope) => {
   if (typeof value === 'string') return value;
+  if (value instanceof DeferredError) throw value;
   scalar(value, scope);
-  return fail(scope, 'must be a string: put it in quotes');
+  const problem = 'must be a string: put it in quotes';
+  // The schema sees a date as JSON, where it is a string.
+  if (value instanceof Timestamp) throw new DeferredError(scope.path, problem);
+  return failSchema(scope, problem);
 };
 
 export const textOrInteger: Rule<string> = (value, scope) =>
@@ -97,7 +112,7 @@ export function oneOf<const T extends string>(choices: T[], expected: string): R
   return (value, scope) => {
     const given = text(value, scope);
     const choice = choices.find((each) => each === given);
-    if (choice === undefined) fail(scope, `must be ${expected}`);
+    if (choice === undefined) failSchema(scope, `must be ${expected}`);
     return choice;
   };
 }
@@ -107,7 +122,7 @@ export function limitedTo<T>(rule: Rule<T>, ...supported: T[]): Rule<T> {
   return (value, scope) => {
     const given = rule(value, scope);
     if (supported.includes(given)) return given;
-    throw new Unsupported(scope.path, `"${given}" is not supported here: use ${supported.join(' or ')}`);
+    throw new DeferredError(scope.path, `"${given}" is not supported here: use ${supported.join(' or ')}`);
   };
 }
 
@@ -173,11 +188,11 @@ type Checked<Rules extends Record<string, Rule>> = {
   [Key in keyof Rules]?: Exclude<ReturnType<Rules[Key]>, undefined>;
 };
 
-function unknownKey(path: Path, known: string[]): Unsupported {
+function unknownKey(path: Path, known: string[]): DeferredError {
   const key = String(path.at(-1));
-  if (key.includes('\u00a0')) return new Unsupported(path, 'has a no-break space in its name');
+  if (key.includes('\u00a0')) return new DeferredError(path, 'has a no-break space in its name');
   const similar = closest(key, known);
-  return new Unsupported(path, `is unknown or not supported here${similar ? `: did you mean "${similar}"?` : ''}`);
+  return new DeferredError(path, `is unknown or not supported here${similar ? `: did you mean "${similar}"?` : ''}`);
 }
 
 /** A mapping with a rule for each key. Any other key is unsupported, unless it is an extension. */
@@ -194,7 +209,7 @@ export function fields<Rules extends Record<string, Rule>>(
     try {
       return rules[key]!(value, scope);
     } catch (error) {
-      if (error instanceof Unsupported) return error;
+      if (error instanceof DeferredError) return error;
       throw error;
     }
   });

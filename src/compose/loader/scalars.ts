@@ -4,7 +4,7 @@
 import { formatFloat } from '../../lib/go-template/format.ts';
 import { isObject } from '../../lib/is-object.ts';
 
-class Timestamp {
+export class Timestamp {
   private readonly date: string;
   private readonly time: string;
   /** Such as +02:00, or Z. */

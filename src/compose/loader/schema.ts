@@ -11,7 +11,9 @@ import { named, resourceRules } from './resource-schema.ts';
 import {
   appendedList,
   asWritten,
+  DeferredError,
   fail,
+  failSchema,
   fields,
   limitedTo,
   list,
@@ -27,9 +29,8 @@ import {
   text,
   textOrInteger,
   texts,
-  Unsupported,
 } from './rules.ts';
-import { isMapping } from './scalars.ts';
+import { isMapping, Timestamp } from './scalars.ts';
 import { parseAssignment, parsePorts, splitCommand } from './short-syntax.ts';
 import { byteSize, decimal, duration, flag, hostPath, integer, number } from './value-rules.ts';
 
@@ -86,14 +87,16 @@ const portList = appendedList((value, scope) => {
   return items.map((item) => port({ mode: 'ingress', target: '', ...item }, scope));
 });
 
-/** Compose removes repeated ports before it converts their targets, so it does not see that "080" repeats 80. */
+/** Compose does not remove a repeated port if one target is a float, as 080 is, and its schema then refuses it. */
 const ports: typeof portList = (value, scope) => {
-  const longForms = Array.isArray(value) ? value.filter(isMapping) : [];
-  const countDistinct = (convert: (target: unknown) => unknown) =>
-    new Set(longForms.map(({ published, target }) => `${published}:${convert(target)}`)).size;
   const checked = portList(value, scope);
-  if (countDistinct(Number) < countDistinct(String)) {
-    scope.warn(`${scope.path.join('.')} spells a target in two ways, which Docker Compose may refuse`, scope.path);
+  const longForms = Array.isArray(value) ? value.filter(isMapping) : [];
+  const isFloat = ({ target }: Record<string, unknown>) => typeof target === 'number';
+  const keyOf = ({ target, ...others }: Record<string, unknown>) =>
+    `${Number(target)} ${Object.entries(others).sort()}`;
+  const withFloat = new Set(longForms.filter(isFloat).map(keyOf));
+  if (longForms.some((each) => !isFloat(each) && withFloat.has(keyOf(each)))) {
+    failSchema(scope, 'has equal items: remove the repeated port');
   }
   return checked;
 };
@@ -107,7 +110,7 @@ const extraHosts: Rule<string[]> = (value, scope) => {
   }
   const lines = texts(value, scope);
   if (lines.some((line) => !/[:=]/.test(line))) fail(scope, 'has an invalid additional host, missing IP');
-  if (new Set(lines).size < lines.length) fail(scope, 'has equal items: remove the repeated line');
+  if (new Set(lines).size < lines.length) failSchema(scope, 'has equal items: remove the repeated line');
   return lines;
 };
 
@@ -123,6 +126,8 @@ const dependencyFields = fields({
 const dependency: typeof dependencyFields = (value, scope) => {
   const given = dependencyFields(value, scope);
   if (given.condition || ownValue(scope.base, 'condition')) return given;
+  // In an extended file, Compose adds the default before it applies the schema.
+  if (scope.isExtendedFile) return { ...given, condition: 'service_started' };
   return fail(scope, "missing property 'condition': add condition: service_started");
 };
 
@@ -131,7 +136,7 @@ const healthTest: Rule<string[]> = (value, scope) => {
   const words = texts(value, scope);
   const [form] = words;
   if (form && !['CMD', 'CMD-SHELL', 'NONE'].includes(form)) {
-    fail(scope, 'must start with CMD, CMD-SHELL or NONE');
+    throw new DeferredError(scope.path, 'must start with CMD, CMD-SHELL or NONE');
   }
   return words;
 };
@@ -147,6 +152,13 @@ const healthcheck = fields({
 });
 
 const restartPolicy = /^(no|always|unless-stopped|on-failure(:\d+)?|)$/;
+
+const restart: Rule<string> = (value, scope) => {
+  const policy = text(value, scope);
+  if (restartPolicy.test(policy)) return policy;
+  throw new DeferredError(scope.path, 'must be no, always, unless-stopped or on-failure');
+};
+
 const envFileFields = fields({ path: text, required: flag, format: limitedTo(text, 'raw') }, (path) => ({ path }));
 
 /** An env file is read after the merge, with the directory and the variables of the file that named it. */
@@ -186,7 +198,7 @@ const withoutProfile = /^((seccomp|apparmor)[:=]unconfined|label[:=]disable|no-n
 const securityOption: Rule<string> = (value, scope) => {
   const option = text(value, scope);
   if (noNewPrivileges.test(option) || withoutProfile.test(option)) return option;
-  throw new Unsupported(scope.path, `"${option}" is not supported here`);
+  throw new DeferredError(scope.path, `"${option}" is not supported here`);
 };
 
 const logOptions = 'max-size max-file compress tag labels labels-regex env env-regex mode max-buffer-size'.split(' ');
@@ -200,7 +212,10 @@ const logging = fields({
 const containerName: Rule<string> = (value, scope) => {
   const name = text(value, scope);
   if (!/[a-z\d][\w.-]/i.test(name)) {
-    fail(scope, `'${name}' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+': use at least two letters or digits`);
+    failSchema(
+      scope,
+      `'${name}' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+': use at least two letters or digits`,
+    );
   }
   return name;
 };
@@ -230,7 +245,7 @@ export const service = fields({
   extra_hosts: assignments(extraHosts),
   depends_on: table(dependency, (name) => [name, { condition: 'service_started', required: true }]),
   healthcheck,
-  restart: matching(restartPolicy, 'no, always, unless-stopped or on-failure'),
+  restart,
   profiles: texts,
   deploy,
   scale: number,
@@ -268,7 +283,8 @@ export const service = fields({
 });
 
 const obsoleteVersion: Rule<void> = (value, scope) => {
-  if (typeof value !== 'string') fail(scope, 'must be a string: remove this obsolete line');
+  const isText = typeof value === 'string' || value instanceof Timestamp;
+  if (!isText) fail(scope, 'must be a string: remove this obsolete line');
   scope.warn('the attribute `version` is obsolete, it will be ignored', scope.path);
 };
 

@@ -1,7 +1,7 @@
 // Parses the strings that stand for assignments, ports and commands.
 
 import { maxPort } from '../../lib/integer-limits.ts';
-import { errorAt, fail, type Path, type Scope } from './rules.ts';
+import { DeferredError, errorAt, type Path, type Scope } from './rules.ts';
 
 /** NAME=VALUE, or a bare NAME, whose value is null. */
 export function parseAssignment(item: string): [string, string | null] {
@@ -113,7 +113,7 @@ export function splitCommand(line: string, scope: Pick<Scope, 'path' | 'warn'>):
   const { words, operator, unclosed } = scanWords(line);
   if (unclosed) {
     const hint = '()'.includes(unclosed) ? `put "${unclosed}" in quotes` : `it has an unmatched ${unclosed}`;
-    fail(scope, `is an invalid command line string: ${hint}`);
+    throw new DeferredError(scope.path, `is an invalid command line string: ${hint}`);
   }
   if (operator) {
     scope.warn(`${scope.path.join('.')} ends at "${operator}", as no shell runs it. Use sh -c "..."`, scope.path);

@@ -2,7 +2,7 @@
 
 import { formatDuration, parseDuration } from '../../api/time.ts';
 import { absolute, home } from '../../files/path.ts';
-import { fail, type Rule, scalar, text } from './rules.ts';
+import { DeferredError, fail, failSchema, type Rule, scalar, text } from './rules.ts';
 import { decimalNumber } from './scalars.ts';
 
 export const number: Rule<number> = (value, scope) => {
@@ -32,7 +32,7 @@ export const byteSize: Rule<string> = (value, scope) => {
   const { amount, prefix } = sizeParts.exec(scalar(value, scope))?.groups ?? {};
   const power = prefix ? 'kmgtp'.indexOf(prefix.toLowerCase()) + 1 : 0;
   const bytes = Math.trunc(Number(amount) * 1024 ** power);
-  if (!Number.isSafeInteger(bytes)) fail(scope, 'must be a size, such as 512m or 1g');
+  if (!Number.isSafeInteger(bytes)) throw new DeferredError(scope.path, 'must be a size, such as 512m or 1g');
   return String(bytes);
 };
 
@@ -63,10 +63,11 @@ function parseLongDuration(given: string): number | undefined {
 }
 
 export const duration: Rule<string> = (value, scope) => {
-  const milliseconds = parseLongDuration(scalar(value, scope));
+  const problem = 'must be a duration, such as 30s or 1m30s';
+  if (typeof value !== 'string') failSchema(scope, problem);
+  const milliseconds = parseLongDuration(value);
   if (milliseconds === undefined || Math.abs(milliseconds) > maxMilliseconds) {
-    fail(scope, 'must be a duration, such as 30s or 1m30s');
+    throw new DeferredError(scope.path, problem);
   }
-  if (typeof value !== 'string') fail(scope, 'must be a string, such as 0s');
   return formatDuration(milliseconds);
 };

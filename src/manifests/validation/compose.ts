@@ -1,9 +1,9 @@
 // The diagnostics of a Compose file, from the loader that `docker compose` uses.
 
 import { defaultFiles, type Read } from '../../compose/loader/default-files.ts';
+import { InvalidKeys } from '../../compose/loader/deferred-errors.ts';
 import { loadProject } from '../../compose/loader/load.ts';
 import type { Problem } from '../../compose/loader/reporter.ts';
-import { UnsupportedKeys } from '../../compose/loader/unsupported.ts';
 import { dirname, pathOf } from '../../files/path.ts';
 import { originalName } from '../buffer-names.ts';
 import type { Diagnostic } from '../diagnostic.ts';
@@ -53,7 +53,7 @@ export async function composeDiagnostics({ name, text }: { name: string; text: s
     read,
     warn: (problem) => report('warning', problem),
   }).catch((error) => {
-    for (const problem of error instanceof UnsupportedKeys ? error.problems : [error]) report('error', problem);
+    for (const problem of error instanceof InvalidKeys ? error.problems : [error]) report('error', problem);
   });
   return diagnostics;
 }

@@ -96,7 +96,5 @@ export function judge(project: GeneratedProject, results: Results): Verdict {
     const violations = knownRefusal(errorOf(ours), project) ? [] : [`only we refuse it: ${errorOf(ours)}`];
     return { outcome: 'only ours refuses', violations };
   }
-  const isPredicted = /spells a target in two ways/.test(ours.stderr);
-  const violations = isPredicted ? [] : [`only the real one refuses it: ${real.stderr}`];
-  return { outcome: 'only real refuses', violations };
+  return { outcome: 'only real refuses', violations: [`only the real one refuses it: ${real.stderr}`] };
 }

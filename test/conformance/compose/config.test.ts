@@ -3,7 +3,8 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
 import { home } from '../../../src/files/path.ts';
 import { readTree } from '../../../src/helm/testing/terminal.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
@@ -113,6 +114,75 @@ configs: {c: {file: c}, unused: {file: d}}
 networks: {default: {attachable: true, internal: false, enable_ipv6: false, ipam: {driver: default}}}
 `;
     expect((await expectSame({ 'compose.yaml': text })).code).toBe(0);
+  });
+
+  const long = (target: string) => `{type: bind, source: long, target: ${target}}`;
+  const pairs = [
+    ['image: 2024-01-15', 'image: x'],
+    ['image: 2024-01-15', 'user: root'],
+    ['hostname: 2024-01-15', 'hostname: !reset null'],
+    ['build: {target: 2024-01-15}', 'build: {target: dev}'],
+    ['command: echo (a)', 'command: echo a'],
+    ['command: echo (a)', 'command: null'],
+    ['command: echo (a)', 'entrypoint: sh'],
+    ['entrypoint: "echo `a"', 'entrypoint: !override [sh]'],
+    ['command: [echo, 2024-01-15]', 'command: [echo]'],
+    ['command: [sleep, 5]', 'command: [echo]'],
+    ['environment: [A = 1]', 'environment: !override [A=1]'],
+    ['environment: [A = 1]', 'environment: [A=1]'],
+    ['user: 1000', 'user: root'],
+    ['user: 1000', 'tty: true'],
+    ['container_name: a', 'container_name: app'],
+    ['stop_grace_period: 0', 'stop_grace_period: 1s'],
+    ['stop_grace_period: soon', 'stop_grace_period: 1s'],
+    ['mem_limit: much', 'mem_limit: 1g'],
+    ['healthcheck: {test: [curl]}', 'healthcheck: {test: curl}'],
+    ['extra_hosts: [a=10.0.0.1, a=10.0.0.1]', 'extra_hosts: !override [a=10.0.0.1]'],
+    ['depends_on: {b: {required: true}}', 'tty: true'],
+    ['ports: [80/http]', 'ports: !override [80]'],
+    ['ports: [{target: "443"}, {target: "0443"}]', 'tty: true'],
+    ['volumes: [{type: volume, source: 2024-01-15, target: /a}]', 'volumes: [./b:/a]'],
+    ['volumes: [{type: volume, target: 2024-01-15}]', 'tty: true'],
+    ['volumes: [{type: bind, source: a, target: /a, bind: {selinux: x}}]', 'volumes: [./b:/a]'],
+    ['volumes: [./a:/a]', 'volumes: [./b:/a/]'],
+    ['volumes: [./a:/a, ./b:/a/, ./c:/a]', 'tty: true'],
+    ['volumes: [./a:/a]', `volumes: [${long('/a/')}]`],
+    ['volumes: [./a:/a/]', `volumes: [${long('/a/')}]`],
+    [`volumes: [${long('/a/')}]`, 'volumes: [./b:/a/]'],
+  ];
+  const serviceFile = (name: string, keys: string) => `services: {b: {image: x}, ${name}: {${keys}}}`;
+  const withImage = (keys: string) => (keys.startsWith('image:') ? keys : `image: x, ${keys}`);
+  const layouts: Record<string, (earlier: string, later: string) => Record<string, string>> = {
+    'an override': (earlier, later) => ({
+      'compose.yaml': serviceFile('a', earlier),
+      'compose.override.yaml': serviceFile('a', later),
+    }),
+    'an extended file': (earlier, later) => ({
+      'base.yaml': serviceFile('base', earlier),
+      'compose.yaml': serviceFile('a', `extends: {file: base.yaml, service: base}, ${later}`),
+    }),
+    'an extended file and an override': (earlier, later) => ({
+      'base.yaml': serviceFile('base', earlier),
+      'compose.yaml': serviceFile('a', 'extends: {file: base.yaml, service: base}'),
+      'compose.override.yaml': serviceFile('a', later),
+    }),
+    'an extended service': (earlier, later) => ({
+      'compose.yaml': `services: {b: {image: x}, base: {${earlier}}, a: {extends: base, ${later}}}`,
+    }),
+    'an included file': (earlier, later) => ({
+      'base.yaml': serviceFile('a', earlier),
+      'compose.yaml': 'include: [base.yaml]',
+      'compose.override.yaml': serviceFile('a', later),
+    }),
+  };
+
+  describe.each(Object.entries(layouts))('with %s', (_, filesOf) => {
+    test.for(pairs)('%s before %s', async ([earlier = '', later = '']) => {
+      const { ours, real } = await runBoth(filesOf(withImage(earlier), later));
+      // A panic exits with 2.
+      expect(ours.code, ours.stderr + real.stderr).toBe(Math.min(real.code, 1));
+      expect(parseYamlValue(ours.stdout)).toEqual(parseYamlValue(real.stdout));
+    });
   });
 
   test.for([

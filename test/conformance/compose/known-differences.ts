@@ -36,12 +36,6 @@ const knownDifferences: Record<string, (difference: Case) => boolean> = {
     return path[2] === 'environment' && names.some((name) => envText.includes(`$${name}`));
   },
 
-  // `config` prints only the volumes that are in use.
-  'a volume is used by a mount that we warn about'({ path, ours, real, warnings }) {
-    const isInOneOutput = path[0] === 'volumes' && path.length <= 2 && (ours === undefined || real === undefined);
-    return isInOneOutput && warnings.some((line) => line.includes('spells a target in two ways'));
-  },
-
   'an absolute host path is printed without "..", "//" and a final "/"': ({ path, ours, real }) =>
     /^(source|context|file)$/.test(path.at(-1)!) && typeof real === 'string' && ours === cleanPath(real),
 
@@ -88,14 +82,10 @@ function mayBeReplaced(message: string, { hasOverrides }: GeneratedProject): boo
 }
 
 const checkedAfterMerge = [
-  /must be a (duration|boolean|size|whole number)/,
+  /must be a (boolean|whole number)/,
   /\.extra_hosts must be a list|\.(environment|args|labels) must be a mapping/,
   /\.(volumes|ports)\.\d+\.\S+ must be/,
   /needs a (source|type)/,
-  /is an invalid command line string/,
-  // A date passes the schema.
-  /\.(image|hostname) must be a string/,
-  /must start with CMD/,
   /is an unsupported value/,
   /\.(environment|args|labels)\.\S+ must be a string/,
 ];
