@@ -145,6 +145,6 @@ test.each([
 ])("a scenario's asset %j with chmod %j gets the mode %s", async (text, chmod, mode) => {
   const path = `/tmp/assets/${mode}`;
   const { io } = openTerminal(lab.cluster, new ScaledClock());
-  await upload({ node: 'node-1', path, text, binary: false, chmod }, io);
+  await lab.run(upload({ node: 'node-1', path, text, binary: false, chmod }, io));
   expect(await lab.ok(`ssh node-1 stat -c %a ${path}`)).toBe(`${mode}\n`);
 });
