@@ -132,6 +132,13 @@ test('edits are kept while IndexedDB is full', async () => {
   expect(await read()).toEqual({ 'a.yaml': 'edited', 'src/b': '\xff', '/tmp/c': '' });
 });
 
+test('keeps an edit that a tab without IndexedDB makes during the migration', async () => {
+  writeOld(legacy);
+  intercept = (operation) => operation === 'put' && writeOld({ 'file/a.yaml': 'typed' });
+  await read();
+  expect(await read()).toEqual({ ...original, 'a.recovered.yaml': 'typed' });
+});
+
 test('files that reach localStorage after the migration overwrite nothing', async () => {
   writeOld(legacy);
   const { tree } = await loadPage();

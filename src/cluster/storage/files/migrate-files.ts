@@ -18,10 +18,16 @@ async function withStoredTree<T>(id: string, work: (tree: FileTree) => Promise<T
   return work(tree).finally(() => tree.close());
 }
 
-function removeMigrated(id: string, keys: string[]): void {
-  // The texts go first: without its bytes, one would be migrated again as a different file.
-  for (const prefix of [textPrefix, binaryPrefix])
-    for (const key of keys) if (key.startsWith(prefix)) siteStorage.removeItem(scopedKey(key, id));
+function removeMigrated(id: string, migrated: Record<string, string>): void {
+  const current = fileSettings(id);
+  for (const key of Object.keys(migrated)) {
+    const name = key.slice((key.startsWith(textPrefix) ? textPrefix : binaryPrefix).length);
+    // The text goes first: without its bytes, it would be migrated again as a different file.
+    const keys = [textPrefix + name, binaryPrefix + name];
+    // A tab whose IndexedDB failed keeps its files here, and may have edited this one meanwhile.
+    if (keys.some((each) => current[each] !== migrated[each])) continue;
+    for (const each of keys) siteStorage.removeItem(scopedKey(each, id));
+  }
 }
 
 /**
@@ -41,7 +47,7 @@ export async function migrateFiles(id: string): Promise<void> {
         if (!sameBytes(tree.readFile(path), content)) throw new FileError('EIO', path);
     });
     try {
-      removeMigrated(id, Object.keys(settings));
+      removeMigrated(id, settings);
     } catch {
       // The next run removes the rest.
     }
