@@ -1,7 +1,7 @@
 // A tab that stays open while the site is deployed again. Each release is the same build with other hashes.
 
 import type { Page } from '@playwright/test';
-import { type StaticHost, startStaticHost } from '../support/static-host.ts';
+import { type Fault, type StaticHost, startStaticHost } from '../support/static-host.ts';
 import { asRelease, dist } from './as-release.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -76,6 +76,22 @@ test.describe('without the offline cache', () => {
     // Tabs of one release do not wait for each other.
     await page.goto(host.url);
     await expect(page.getByText('This tab is read-only.')).toBeVisible();
+  });
+
+  test('an older tab that starts beside a newer one offers a reload, even without its prompt', async ({ context }) => {
+    const withoutPrompt: Fault = async (request, next) => {
+      const response = await next(request);
+      const isPrompt = (await response.clone().text()).includes('Close the other Drydock tab');
+      return isPrompt ? new Response('Not found', { status: 404 }) : response;
+    };
+    host.faults = [withoutPrompt, asRelease(2)];
+    const oldTab = await context.newPage();
+    await oldTab.goto(host.url);
+    const reload = oldTab.getByRole('button', { name: 'Reload' });
+    await expect(reload).toBeInViewport();
+    host.faults = [asRelease(1)];
+    await reload.click();
+    await expect(oldTab.getByText('This tab is read-only.')).toBeVisible();
   });
 
   test('an old tab asks for a reload, which loses nothing', async ({ page }) => {

@@ -22,9 +22,10 @@
       Another version of Drydock is open in this browser. Two versions cannot safely use your work at the same time.
     </p>
     <p><strong>Close or reload every other Drydock tab.</strong> This one then continues by itself, with your work.</p>
+    <p>If this tab has the older version, as after going back in its history, reload this one instead.</p>
     <p class="more">
-      Cannot find it? Look in other windows, in the installed app, and in pages that embed Drydock. Or restart the
-      browser.
+      Cannot find the other tab? Look in other windows, in the installed app, and in pages that embed Drydock. Or
+      restart the browser.
     </p>
   </div>
 </main>

@@ -72,11 +72,12 @@ export async function startPage({ script, kubectl, start, lessons }: PageOptions
   let allowLoadEvent = () => {};
   const gatePassed = passReleaseGate(script, async () => {
     allowLoadEvent();
-    const { default: OtherReleaseOpen } = await import('./OtherReleaseOpen.svelte');
+    // If this tab is the older one, the host may no longer have the prompt's file.
+    const prompt = await import('./OtherReleaseOpen.svelte').catch(() => undefined);
     await guarded();
     new Layout().applyTheme();
     target.replaceChildren();
-    mount(OtherReleaseOpen, { target });
+    mount(prompt?.default ?? LoadFailureBanner, { target });
   });
   if (new URLSearchParams(location.search).has('board')) {
     await gatePassed;
