@@ -20,7 +20,8 @@ spec:
             status: {type: object, x-kubernetes-preserve-unknown-fields: true}
 `;
 const text = '---\ntitle: T\nsummary: S\nminutes: 1\n---\n## Step\nDefine Pools. Add `priority`, and watch `backlog`.';
-const files = new Map(Object.entries({ 'lesson.md': text, 'solution/crd.yaml': crd }));
+const program = "const plan = 'give it a queue';";
+const files = new Map(Object.entries({ 'lesson.md': text, 'solution/crd.yaml': crd, 'solution/main.ts': program }));
 const vocabulary = new Vocabulary(readFolder('lesson', files));
 const emptyCluster: Evidence = { served: [], objects: [], hasExisted: false };
 const problemOf = (check: string, evidence?: Evidence) => vocabulary.problemOf(parseCondition(check), evidence);
@@ -35,6 +36,7 @@ test.for([
   ['happened committed Deploymnt/old', 'unknown kind "Deploymnt"'],
   ['happened committed pods', 'write Pod, not pods'],
   ['happened raft ~ be leader in term', 'no event says "be leader": write "become leader"'],
+  ['happened reconcile ~ its pod has ended', 'write "terminated"'],
   ['happened container Pod/web ~ container main ended', 'write "terminated"'],
   ['Deployment/web spec.replica != 1', 'unknown field "replica" in spec: did you mean "replicas"?'],
   ['Deployment/web spec.replica = $answer', 'unknown field "replica"'],
@@ -82,6 +84,8 @@ test.for([
   'happened committed Queue.example.com/a',
   'happened committed Pool',
   'happened reconcile ~ the Job is suspended',
+  'happened reconcile ~ give it a queue',
+  'happened reconcile Revision ~ has ended',
   'happened reconcile ~ its retention period has ended',
 ])('%s is valid', (check) => {
   expect([problemOf(check), problemOf(check, emptyCluster)]).toEqual([undefined, undefined]);

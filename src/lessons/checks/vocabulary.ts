@@ -77,6 +77,7 @@ export class Vocabulary {
   readonly #kinds: KnownKind[];
   /** The words of the lesson's text and files, apart from its conditions, in lowercase. */
   readonly #words: Set<string>;
+  readonly #fileText: string;
 
   /** `installed` has the further objects that the lesson's cluster may get, of which the CRDs count. */
   constructor(lesson: LessonContents, installed: readonly { kind?: string }[] = []) {
@@ -91,7 +92,8 @@ export class Vocabulary {
       ...blocks.map((block) => ('text' in block ? block.text : '')),
       ...tasks.flatMap(({ title, hints }) => [title, ...hints]),
     ]);
-    const text = [intro, ...prose, ...ownFiles.map((file) => file.text)].join('\n');
+    this.#fileText = ownFiles.map((file) => file.text).join('\n');
+    const text = [intro, ...prose, this.#fileText].join('\n');
     this.#words = new Set(text.toLowerCase().match(/\w+/g));
   }
 
@@ -101,7 +103,7 @@ export class Vocabulary {
     if (problem) return problem;
     if (condition.type === 'step') {
       const kindProblem = condition.kind ? this.#eventKindProblem(condition.kind, evidence) : undefined;
-      return kindProblem ?? wordingProblem(condition.words);
+      return kindProblem ?? wordingProblem(condition, this.#fileText);
     }
     if (condition.type !== 'object') return undefined;
     const labelProblems = Object.entries(condition.labels).map(labelProblem);

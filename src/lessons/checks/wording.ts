@@ -1,6 +1,8 @@
 // Finds the wording of release 0.5 in a `happened` condition. Imported lessons may still have it, and no event does, so
 // their task would never pass and not say why.
 
+import type { StepCondition } from './condition.ts';
+
 const corrections: Readonly<Record<string, string>> = {
   'be leader': 'become leader',
   'be follower': 'become follower',
@@ -37,10 +39,15 @@ const corrections: Readonly<Record<string, string>> = {
 };
 
 /** The only text of today's events that has one of these phrases. */
-const current = /period has ended/i;
+const retention = 'its retention period has ended';
 
-export function wordingProblem(words: string): string | undefined {
-  const text = words.replace(current, '');
-  const phrase = Object.keys(corrections).find((each) => new RegExp(`(?<![\\w/-])${each}\\b`, 'i').test(text));
+/** `ownText` is that of the lesson's files, whose programs and names may put any phrase into an event. */
+export function wordingProblem({ gate, words }: StepCondition, ownText: string): string | undefined {
+  if (gate === 'reconcile' && (retention.includes(words.toLowerCase()) || /period has ended/i.test(words)))
+    return undefined;
+  const phrase = Object.keys(corrections).find((each) => {
+    const pattern = new RegExp(`(?<![\\w/-])${each}\\b`, 'i');
+    return pattern.test(words) && !pattern.test(ownText);
+  });
   return phrase && `no event says "${phrase}": write "${corrections[phrase]}", as the event's Trace record does`;
 }
