@@ -147,13 +147,14 @@ export interface OpenOptions extends TransferOptions {
   progress?: boolean;
 }
 
+/** `why` and `consequences` are methods, because they take whole events, which have more fields than are declared here. */
 export interface Trace {
   /** Matching events, oldest first. */
   events: (filter?: TraceFilter) => TraceEvent[];
   /** An event's causes, followed by the event. */
-  why: (event: TraceEvent) => TraceEvent[];
+  why(event: TraceEvent): TraceEvent[];
   /** An event, followed by its effects. */
-  consequences: (event: TraceEvent) => TraceEvent[];
+  consequences(event: TraceEvent): TraceEvent[];
 }
 
 export interface TraceFilter {

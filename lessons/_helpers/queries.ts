@@ -78,7 +78,7 @@ export function ownPodWrites(look: Look) {
   });
   const writes = [];
   for (const { subject, detail } of events) {
-    const { user, verb } = detail ?? {};
+    const { user, verb } = detail;
     if (user === 'kubernetes-admin') writes.push({ name: subject?.name, verb });
   }
   return writes;

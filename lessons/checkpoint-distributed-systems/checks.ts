@@ -150,7 +150,7 @@ export const checks: Record<string, Check> = {
       .events({ gates: ['committed'], subject: { kind: 'Book', namespace, name: 'moby-dick' }, afterSeq: began })
       .findLast((event) => intentOf(event, 'write')?.subresource === 'status');
     must(write, 'The timeline has no write to the status of moby-dick.');
-    const user = write.detail?.user;
+    const user = write.detail.user;
     must(user === indexer.name, `The status was written by ${user}.`);
     must(followsFailover(look, names, write), 'The status was written while no former leader of etcd was out.');
     for (const { name, state } of members) {

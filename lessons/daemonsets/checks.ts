@@ -14,7 +14,7 @@ async function runsOnEveryNode(look: Look, name: string): Promise<Verdict> {
 /** Whether the learner deleted an agent after changing node-2. */
 function deletedAfterCordon({ trace, began }: Look): boolean {
   const writes = trace.events({ gates: ['committed'], afterSeq: began }).flatMap(({ subject, detail }) => {
-    const { user, verb } = detail ?? {};
+    const { user, verb } = detail;
     return user === 'kubernetes-admin' && subject ? [{ name: subject.name, verb }] : [];
   });
   const cordonIndex = writes.findIndex(({ name }) => name === 'node-2');

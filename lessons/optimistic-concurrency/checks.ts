@@ -14,7 +14,7 @@ const onSettings =
 const writeVerbs = (look: Look) =>
   look.trace
     .events({ gates: ['committed'], subject: { kind: 'ConfigMap', name: 'settings' }, afterSeq: look.began })
-    .map(({ detail }) => detail?.verb);
+    .map(({ detail }) => detail.verb);
 
 export const checks: Record<string, Check> = {
   both: onSettings(({ data }) => {

@@ -12,9 +12,8 @@ const counterValue = async (look: Look) => valueIn(await look.get<ConfigMap>(`${
 /** Counts requests rather than commits, because a patch that writes the current value commits nothing. */
 const successfulWrites = (look: Look, verb: 'patch' | 'update'): number =>
   look.trace.events({ gates: ['request'], afterSeq: look.began }).filter(({ detail }) => {
-    const request = detail ?? {};
-    const { resource, name } = request.objectRef ?? {};
-    return request.verb === verb && request.responseStatus === 200 && resource === 'configmaps' && name === 'counter';
+    const { resource, name } = detail.objectRef ?? {};
+    return detail.verb === verb && detail.responseStatus === 200 && resource === 'configmaps' && name === 'counter';
   }).length;
 
 const usedSeats = async (look: Look) => (await look.list<Secret>('/api/v1/namespaces/licenses/secrets')).length;

@@ -14,7 +14,7 @@ const traceSkew = 100;
 function observedCounts(look: Look): number[] {
   const deletion = look.trace
     .events({ gates: ['committed'], subject: { kind: 'Pod', namespace: 'default' }, afterSeq: look.began })
-    .find(({ detail }) => detail?.verb === 'delete');
+    .find(({ detail }) => detail.verb === 'delete');
   if (!deletion) return [];
   const reconciles = look.trace.events({
     gates: ['reconcile'],

@@ -185,7 +185,7 @@ export const checks: Record<string, Check> = {
     const extender = await extenderWith(look, 'filterVerb');
     const pod = await podRequesting(look, 'export', 50);
     const decision = pod.spec.nodeName ? extendedDecision(look, pod) : undefined;
-    const failure = eventsAt(look, 'schedule failed', pod).find(({ detail }) => detail?.stage === 'cycle');
+    const failure = eventsAt(look, 'schedule failed', pod).find(({ detail }) => detail.stage === 'cycle');
     must(failure, 'No attempt to schedule this export pod has ended with an error.');
 
     const web = await podNamed(look, 'web');

@@ -31,7 +31,7 @@ async function recentStages(look: Look): Promise<string[]> {
 const writes = (look: Look, verb: string, subject: { kind: string; name?: string }) =>
   look.trace
     .events({ gates: ['committed'], subject, afterSeq: look.began })
-    .filter(({ detail }) => detail?.verb === verb);
+    .filter(({ detail }) => detail.verb === verb);
 
 /** Generous enough for a busy computer. */
 const maxDelayMs = 20_000;

@@ -2,10 +2,10 @@
 
 import type { Clock } from './clock.ts';
 import { type Random, randomHex } from './random.ts';
-import type { Gate, ReceivedRecord, Trace, TraceContext, TraceRecord } from './trace.ts';
+import type { Gate, Trace, TraceContext, TraceRecord } from './trace.ts';
 
 /** A record with its component, time and span. */
-export type StampedRecord = ReceivedRecord & {
+export type StampedRecord = TraceRecord & {
   /** Cluster milliseconds at the component. */
   time: number;
   /** The process: "kube-scheduler-1". */

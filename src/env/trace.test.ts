@@ -2,7 +2,7 @@
 
 import { assertType, expectTypeOf, test } from 'vitest';
 import type { Json } from './env.ts';
-import type { ReceivedRecord, TraceRecord } from './trace.ts';
+import type { TraceRecord } from './trace.ts';
 
 test('a producer must record the payload of its gate', () => {
   assertType<TraceRecord>({ gate: 'committed', detail: { user: 'alice', verb: 'create' } });
@@ -16,11 +16,11 @@ test('a producer must record the payload of its gate', () => {
   assertType<TraceRecord>({ gate: 'process', saw: { transitions: 1 } });
 });
 
-test('a reader must check the gate and allow for absent fields', () => {
-  function read({ gate, saw, detail }: ReceivedRecord): void {
+test('a reader must check the gate', () => {
+  function read({ gate, saw, detail }: TraceRecord): void {
     // @ts-expect-error: not every gate has a user
     assertType(detail?.user);
-    if (gate === 'committed' && detail) expectTypeOf(detail.user).toEqualTypeOf<string | undefined>();
+    if (gate === 'committed') expectTypeOf(detail.user).toEqualTypeOf<string>();
     if (gate === 'sync pod') expectTypeOf(saw?.running).toEqualTypeOf<string[] | undefined>();
     if (gate === 'reconcile') expectTypeOf(saw).toEqualTypeOf<Json | undefined>();
   }

@@ -63,17 +63,8 @@ interface CommonFields {
   intents?: readonly Intent[];
 }
 
-/** A record as a component must produce it. Its gate determines the types of `saw` and `detail`. */
+/** A record's gate determines the types of `saw` and `detail`. */
 export type TraceRecord = { [G in Gate]: CommonFields & { gate: G } & Payloads[G] }[Gate];
-
-interface ReceivedAt<G extends Gate> extends CommonFields {
-  gate: G;
-  saw?: G extends 'reconcile' ? Payloads[G]['saw'] : Partial<Payloads[G]['saw']>;
-  detail?: Partial<Payloads[G]['detail']>;
-}
-
-/** A record as a reader gets it. Views and tests also build records, with only some fields of `saw` and `detail`. */
-export type ReceivedRecord = { [G in Gate]: ReceivedAt<G> }[Gate];
 
 export interface Trace {
   /** A new span: in the parent's trace, or the root of a trace of its own. */

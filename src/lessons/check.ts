@@ -130,4 +130,4 @@ export async function labelled<T extends { metadata: ObjectMeta }>(
 export const ownWrites = (context: Look, subject: { kind: string; namespace?: string; name?: string }): number =>
   context.trace
     .events({ gates: ['committed'], subject, afterSeq: context.began })
-    .filter(({ detail }) => detail?.user === 'kubernetes-admin').length;
+    .filter(({ detail }) => detail.user === 'kubernetes-admin').length;

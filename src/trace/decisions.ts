@@ -81,7 +81,7 @@ export function isDecision(event: UnplacedEvent): boolean {
     case 'sync pod':
       return significanceOf(event) !== 'detail';
     case 'write':
-      return event.detail?.user === 'kubernetes-admin';
+      return event.detail.user === 'kubernetes-admin';
     default:
       return false;
   }

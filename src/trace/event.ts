@@ -16,4 +16,4 @@ export type EventAt<G extends Gate> = TraceEvent & { gate: G };
 
 /** Whether the user made this change: by Apply, kubectl or a button of the page. */
 export const isYours = ({ gate, detail }: UnplacedEvent): boolean =>
-  gate === 'committed' && detail?.user === 'kubernetes-admin';
+  gate === 'committed' && detail.user === 'kubernetes-admin';

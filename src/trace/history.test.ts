@@ -10,6 +10,7 @@ const commit = (time: number, revision: number, kind = 'Pod'): TraceEvent => ({
   traceId: '1',
   spanId: String(revision),
   subject: { kind, name: 'a', resourceVersion: String(revision) },
+  detail: { user: 'alice', verb: 'update' },
 });
 
 describe('history', () => {

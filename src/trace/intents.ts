@@ -1,9 +1,9 @@
 // Queries on the intents of a trace record.
 
 import type { Intent } from '../env/intent.ts';
-import type { ReceivedRecord } from '../env/trace.ts';
+import type { TraceRecord } from '../env/trace.ts';
 
-type Planned = Pick<ReceivedRecord, 'intents'>;
+type Planned = Pick<TraceRecord, 'intents'>;
 type IntentOf<T extends Intent['type']> = Intent & { type: T };
 
 /** The record's intents of some types. */
@@ -21,17 +21,17 @@ export const isIdle = ({ intents }: Planned): boolean => !intents?.length;
 export const subresourceOf = (record: Planned): string | undefined => intentOf(record, 'write')?.subresource;
 
 /** Whether it writes the object itself with this verb, and not a subresource. */
-export function isWriteOf(record: ReceivedRecord, verb: string, kind = record.subject?.kind): boolean {
+export function isWriteOf(record: TraceRecord, verb: string, kind = record.subject?.kind): boolean {
   const write = intentOf(record, 'write');
   return write?.verb === verb && !write.subresource && record.subject?.kind === kind;
 }
 
 /** Kubelets write their Node's status constantly. */
-export const isNodeStatus = (record: ReceivedRecord): boolean =>
+export const isNodeStatus = (record: TraceRecord): boolean =>
   record.subject?.kind === 'Node' && subresourceOf(record) === 'status';
 
 /** Whether a controller maintains legacy Endpoints, which duplicate the EndpointSlices. */
-export function isForEndpoints(record: ReceivedRecord): boolean {
+export function isForEndpoints(record: TraceRecord): boolean {
   const write = intentOf(record, 'create', 'update', 'delete', 'updateMetadata');
   if (write?.kind === 'Endpoints') return true;
   const reconcilesEndpoints = record.gate === 'reconcile' && record.subject?.kind === 'Endpoints';

@@ -233,7 +233,7 @@ function removeOldest(index: Map<string, TraceEvent[]>, key: string, event: Trac
 /** Whether an event is a commit, or a request that was rejected as forbidden or invalid. */
 function isOutcome({ gate, detail }: UnplacedEvent): boolean {
   if (gate === 'committed') return true;
-  const status = gate === 'request' ? detail?.responseStatus : undefined;
+  const status = gate === 'request' ? detail.responseStatus : undefined;
   return status === 403 || status === 422;
 }
 

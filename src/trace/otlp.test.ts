@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from './event.ts';
 import { toOtlp } from './otlp.ts';
-import { event as unplaced } from './testing/event.ts';
+import { type PartialEvent, event as unplaced } from './testing/event.ts';
 
 const id = (digit: string, length = 16) => digit.repeat(length);
-const event = (change: Partial<TraceEvent>): TraceEvent => ({
+const event = (change: PartialEvent): TraceEvent => ({
   seq: 1,
   ...unplaced({ time: 1_766_000_000_000, traceId: id('a', 32), spanId: id('1'), ...change }),
 });

@@ -91,7 +91,7 @@ export function toOtlp(events: readonly TraceEvent[]): TracesData {
 function spanOf(spanEvents: readonly TraceEvent[]): Omit<Span, 'links'> {
   // A request is recorded with its response, after its writes.
   const first = spanEvents.find(({ gate }) => gate === 'request') ?? (spanEvents[0] as TraceEvent);
-  const durationMs = first.gate === 'request' ? (first.detail?.milliseconds ?? 0) : 0;
+  const durationMs = first.gate === 'request' ? first.detail.milliseconds : 0;
   const parentSpanId = spanEvents.find((event) => event.parentSpanId)?.parentSpanId;
   const subject = spanEvents.find((event) => event.subject)?.subject;
   const times = [first.time - durationMs, ...spanEvents.map(({ time }) => time)];

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import type { Intent } from '../env/intent.ts';
 import type { UnplacedEvent } from './event.ts';
 import { stopsAt } from './stops.ts';
+import { event as unplaced } from './testing/event.ts';
 
 const event = (component: string, gate: UnplacedEvent['gate'], kind: string, name: string, ...intents: Intent[]) =>
-  ({ component, gate, subject: { kind, name }, intents, time: 0, traceId: '', spanId: '' }) satisfies UnplacedEvent;
+  unplaced({ component, gate, subject: { kind, name }, intents });
 
 const created = event('kube-apiserver-1', 'write', 'Pod', 'web-1', { type: 'write', verb: 'create' });
 const noOp = event('kube-controller-manager-1', 'reconcile', 'ReplicaSet', 'web');

@@ -38,7 +38,7 @@ export async function lastChange(
   let since: number | undefined;
   for (const event of writes) {
     const ago = `${formatDuration(now - event.time)} ago`;
-    const replaced = event.detail?.replaced;
+    const replaced = event.detail.replaced;
     if (!replaced) return { sentence: `It has not changed since the ${kind} was created, ${ago}.`, event };
     const before = await valueAt(Number(replaced)).catch(() => undefined);
     if (before === undefined) break;

@@ -150,10 +150,10 @@ function describeStarts(events: Events): string {
   // An init container exits before the next container starts.
   const exited = new Set(events.flatMap(exitedContainers));
   const started = events.filter((event) => event.gate === 'container');
-  const running = started.filter(({ detail }) => !exited.has(String(detail?.container)));
+  const running = started.filter(({ detail }) => !exited.has(detail.container));
   if (running.length === 0) return describePendingStarts(events);
 
-  const containers = distinct(running.map(({ detail }) => String(detail?.container)));
+  const containers = distinct(running.map(({ detail }) => detail.container));
   const noun = containers.length === 1 ? 'Container' : 'Containers';
   const nodes = formatList(componentsOf(running));
   const sentence = `${noun} ${withVerb(containers, 'run')} in ${describePods(running)}, on ${nodes}`;
@@ -167,7 +167,7 @@ function describeStarts(events: Events): string {
 function describePendingStarts(events: Events): string {
   const nodes = componentsOf(events);
   const calls = events.filter((event) => event.gate === 'runtime');
-  const images = distinct(calls.map(({ detail }) => detail?.image));
+  const images = distinct(calls.map(({ detail }) => detail.image));
   if (images.length === 0) return `${withVerb(nodes, 'start')} ${describePods(events)}.`;
   return `${withVerb(nodes, 'pull')} the image ${formatList(images)} for ${describePods(events)}.`;
 }
@@ -192,7 +192,7 @@ function describeStops(events: Events): string | undefined {
 function describeTerminations(events: Events): string | undefined {
   const last = events.findLast((event) => intentOf(event, 'containerTerminated'));
   if (last?.gate !== 'container') return undefined;
-  const { container, exitCode, reason, stopped } = last.detail ?? {};
+  const { container, exitCode, reason, stopped } = last.detail;
 
   let how = '';
   if (reason === 'OOMKilled') how = ' after running out of memory (OOMKilled)';

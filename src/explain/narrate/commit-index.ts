@@ -62,7 +62,7 @@ export class CommitIndex {
       case 'container':
       case 'probe':
         return this.#report(event, (commit) => {
-          const state = commit.detail?.containers?.[event.detail?.container ?? ''];
+          const state = commit.detail.containers?.[event.detail.container];
           return state !== undefined && statesAfter(event).includes(state);
         });
       default:

@@ -27,7 +27,7 @@ export function narrateController(
   effects: readonly TraceEvent[],
 ): string {
   const { subject } = event;
-  const who = `the ${controllerName(controllerOf(event) ?? subject?.kind ?? event.component)}`;
+  const who = `the ${controllerName(controllerOf(event) || (subject?.kind ?? event.component))}`;
   const capitalized = who.replace('the', 'The');
   const object = objectOf(subject);
   if (!intent) return `${capitalized} reconciled ${object}: no change was needed.`;

@@ -166,7 +166,7 @@ const statusExplanations: Readonly<Record<number, string>> = {
   422: ' It was invalid (422).',
 };
 
-type RequestDetail = NonNullable<EventAt<'request'>['detail']>;
+type RequestDetail = EventAt<'request'>['detail'];
 
 /** Describes an API request and, if it failed, its response. */
 export function describeRequest(detail: RequestDetail, path: string): string {

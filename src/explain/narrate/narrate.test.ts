@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
-import { event } from '../../trace/testing/event.ts';
+import { event, type PartialEvent } from '../../trace/testing/event.ts';
 import { describeAction } from './action-text.ts';
 import { narrate } from './narrate.ts';
 
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1' };
 const set = { kind: 'ReplicaSet', namespace: 'default', name: 'web' };
 
-test.each<[string, Partial<UnplacedEvent>]>([
+test.each<[string, PartialEvent]>([
   [
     'You created Deployment web.',
     {

@@ -40,7 +40,7 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
   if (!intent) return narrateController(event, intent, effects);
   switch (intent.type) {
     case 'request':
-      return describeRequest(gate === 'request' && detail ? detail : {}, intent.path);
+      return gate === 'request' ? describeRequest(detail, intent.path) : `${describeIntents(event)}.`;
     case 'write':
       if (gate === 'write') return narratePendingWrite(event);
       return isPreemption(event) ? narratePreemption(event, log) : narrateCommit(event);
@@ -119,7 +119,7 @@ export function narrate(event: UnplacedEvent, log?: Log): string {
 }
 
 function narrateWatchEvent({ subject, saw }: UnplacedEvent & { gate: 'watch event' }, component: string): string {
-  const { type, count } = saw ?? {};
+  const { type, count } = saw;
   if (type === 'LIST') return `${component} listed all objects of kind ${subject?.kind}: ${count || 'none'}.`;
   const changePhrases: Record<string, string> = { ADDED: 'was added', DELETED: 'was deleted' };
   return `${component} received a watch event: ${objectOf(subject)} ${changePhrases[String(type)] ?? 'was modified'}.`;
@@ -210,7 +210,7 @@ function effectOfKilling(component: string): string {
 }
 
 export const isPreemption = (event: UnplacedEvent): boolean =>
-  event.gate === 'committed' && isWriteOf(event, 'delete', 'Pod') && event.detail?.user === 'system:kube-scheduler';
+  event.gate === 'committed' && isWriteOf(event, 'delete', 'Pod') && event.detail.user === 'system:kube-scheduler';
 
 function narratePendingWrite(event: UnplacedEvent): string {
   const user = userOf(event);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { event } from '../../trace/testing/event.ts';
+import { event, type PartialEvent } from '../../trace/testing/event.ts';
 import { describeObserved, describeReason } from './observations.ts';
 
 const refused = [
@@ -8,7 +7,7 @@ const refused = [
   { node: 'node-3', plugin: 'TaintToleration', reasons: ['node(s) had untolerated taint {a: b}'] },
 ];
 
-test.each<[string, Partial<UnplacedEvent>]>([
+test.each<[string, PartialEvent]>([
   ['Replicas: 2 current, 3 desired.', { saw: { replicas: 2, wanted: 3 } }],
   ['Replicas: 0 current, 1 desired.', { saw: { replicas: 0, wanted: 1 } }],
   [

@@ -12,7 +12,7 @@ export function describeObserved(event: UnplacedEvent): string {
   const { gate, saw, detail } = event;
   switch (gate) {
     case 'watch event':
-      return saw?.type === 'LIST' ? '' : 'Its informer cache reflects the change only from this point on.';
+      return saw.type === 'LIST' ? '' : 'Its informer cache reflects the change only from this point on.';
     case 'dequeue':
       return describeSchedulingQueue(saw);
     case 'schedule':
@@ -20,11 +20,11 @@ export function describeObserved(event: UnplacedEvent): string {
     case 'sync pod':
       return describeContainers(saw);
     case 'sync proxy':
-      return saw?.networkPolicies !== undefined
+      return saw.networkPolicies !== undefined
         ? `The cluster has ${formatCount(saw.networkPolicies, 'NetworkPolicy', 'NetworkPolicies')}.`
-        : `The cluster has ${formatCount(saw?.services, 'Service')} and ${formatCount(saw?.endpointSlices, 'EndpointSlice')}.`;
+        : `The cluster has ${formatCount(saw.services, 'Service')} and ${formatCount(saw.endpointSlices, 'EndpointSlice')}.`;
     case 'leader':
-      return `The Lease has changed holder ${pluralize(saw?.transitions ?? 0, 'time')} before.`;
+      return `The Lease has changed holder ${pluralize(saw.transitions, 'time')} before.`;
     default:
       return event.saw === undefined ? '' : describeReconcileObservations(event);
   }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../trace/event.ts';
-import { event as unplaced } from '../../trace/testing/event.ts';
+import { type PartialEvent, event as unplaced } from '../../trace/testing/event.ts';
 import { describeProcess, type ProcessFacts } from './process.ts';
 
 const is = (role: string, name = `${role}-1`, state = 'running') => ({ name, role, state });
-const event = (change: Partial<TraceEvent>): TraceEvent => ({ ...unplaced(change), seq: 1 });
+const event = (change: PartialEvent): TraceEvent => ({ ...unplaced(change), seq: 1 });
 const requestBy = (user: string) => event({ gate: 'request', detail: { user } });
 const voters = ['etcd-1', 'etcd-2', 'etcd-3'];
 

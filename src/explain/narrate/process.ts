@@ -89,7 +89,7 @@ function describeApiServer(recentEvents: readonly TraceEvent[]): string {
   if (requests.length === 0) return 'It received no requests in the last minute.';
   const countByUser = new Map<string, number>();
   for (const { detail } of requests) {
-    const who = describeUser(detail?.user);
+    const who = describeUser(detail.user);
     countByUser.set(who, (countByUser.get(who) ?? 0) + 1);
   }
 

@@ -4,14 +4,15 @@ import { TraceLog } from '../../trace/log.ts';
 import { event } from '../../trace/testing/event.ts';
 import { describeCache, describeQueue } from './queue-and-cache.ts';
 
-const about = (gate: UnplacedEvent['gate'], revision: number, time = 0): UnplacedEvent => ({
-  gate,
-  time,
-  component: gate === 'committed' ? 'kube-apiserver-1' : 'kube-controller-manager-1',
-  traceId: 't',
-  spanId: `${gate} ${revision}`,
-  subject: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'u', resourceVersion: `${revision}` },
-});
+const about = (gate: UnplacedEvent['gate'], revision: number, time = 0): UnplacedEvent =>
+  event({
+    gate,
+    time,
+    component: gate === 'committed' ? 'kube-apiserver-1' : 'kube-controller-manager-1',
+    traceId: 't',
+    spanId: `${gate} ${revision}`,
+    subject: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'u', resourceVersion: `${revision}` },
+  });
 
 test('the cache is as recent as the last watch event delivered before the step', () => {
   const log = new TraceLog();

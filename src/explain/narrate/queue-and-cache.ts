@@ -11,8 +11,8 @@ const revisionOf = (event: UnplacedEvent | undefined) => Number(event?.subject?.
 /** Describes the work queue of the controller that took this step, if one did. */
 export function describeQueue({ gate, detail }: UnplacedEvent): string | undefined {
   if (gate !== 'dequeue' && gate !== 'reconcile') return undefined;
-  const { controller, key, queued, failures } = detail ?? {};
-  if (controller === undefined || key === undefined) return undefined;
+  if (!detail?.controller) return undefined;
+  const { key, queued, failures } = detail;
 
   const others = queued ? pluralize(queued, 'more is waiting', 'more are waiting') : 'no other key is waiting';
   const sentence = `It took the key ${key} from its work queue, where ${others}.`;

@@ -130,7 +130,7 @@ function captionOf(action: SceneAction, log: TraceLog): string {
 function changeOf({ event, commit }: Effect): string {
   if (event.gate === 'bind') return 'scheduled';
   if (event.gate === 'container') return intentOf(event, 'containerStarted') ? 'started' : 'stopped';
-  if (event.gate === 'probe') return event.detail?.verdict === 'success' ? 'ready' : 'not ready';
+  if (event.gate === 'probe') return event.detail.verdict === 'success' ? 'ready' : 'not ready';
   const verb = verbOf(commit);
   return verb === 'create' || verb === 'delete' ? `${verb}d` : 'updated';
 }

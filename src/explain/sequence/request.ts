@@ -50,14 +50,14 @@ export function addToRequest(request: ApiRequest, event: ServerEvent): void {
 
 function addWrite(request: ApiRequest, write: EventAt<'write'>): void {
   const { subject, detail } = write;
-  request.facts = detail?.facts ?? {};
+  request.facts = detail.facts ?? {};
   request.transactions.push({ write });
 
   // Admission and allocators write other objects on the way.
   if (!subject || subject.kind !== request.facts.kind) return;
   request.object = subject;
   request.subresource = subresourceOf(write) ?? '';
-  request.user = String(detail?.user);
+  request.user = detail.user;
 }
 
 function addCommit(request: ApiRequest, commit: EventAt<'committed'>): void {
@@ -66,7 +66,7 @@ function addCommit(request: ApiRequest, commit: EventAt<'committed'>): void {
 }
 
 function addResponse(request: ApiRequest, response: EventAt<'request'>): void {
-  const { user, verb, objectRef, responseStatus, facts } = response.detail ?? {};
+  const { user, verb, objectRef, responseStatus, facts } = response.detail;
   const { resource = '', namespace, name = '', subresource = '', apiGroup, apiVersion } = objectRef ?? {};
   request.facts = facts ?? {};
   request.response = response;

@@ -88,7 +88,7 @@ function responseText(request: ApiRequest): string {
 }
 
 function transactionText({ write, commit }: Transaction, withResponse: boolean): string {
-  const operation = write.detail?.removes ? 'delete' : 'put';
+  const operation = write.detail.removes ? 'delete' : 'put';
   if (commit && !withResponse) {
     const result = operation === 'put' ? 'commit' : 'delete';
     return `${result} ${rv(commit.subject?.resourceVersion)}`;
@@ -166,7 +166,7 @@ export function requestRows(request: ApiRequest, client: Participant, withRespon
 
 export function watchRow(event: EventAt<'watch event'>, to: Participant): Row {
   const { subject = { kind: '', name: '' }, saw } = event;
-  const { type: change, count } = saw ?? {};
+  const { type: change, count } = saw;
   const items = count === undefined ? '' : pluralize(count, 'item');
   const gist = `${change} ${nameOf(subject)}`;
   const text = withDetails(gist, rv(subject.resourceVersion), items);

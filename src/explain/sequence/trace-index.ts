@@ -56,7 +56,7 @@ function isRelevant(event: TraceEvent, allLeases: boolean): boolean {
 }
 
 function isRelevantRequest({ detail, parentSpanId }: EventAt<'request'>, keepsLease: boolean): boolean {
-  const { verb, objectRef, facts, requestURI = '' } = detail ?? {};
+  const { verb, objectRef, facts, requestURI } = detail;
   const { resource, subresource = '' } = objectRef ?? {};
   if (!resource || verb === 'watch') return false;
   if (resource === 'leases' && !keepsLease) return false;

@@ -208,7 +208,8 @@ describe('the page', () => {
       .toBeVisible();
     const commit = { ...at, gate: 'committed', component: 'kube-apiserver-1', spanId: 'b', parentSpanId: 'a' } as const;
     const pod = { kind: 'Pod', namespace: 'default', name: 'web-1' };
-    cluster.trace.append([{ ...commit, intents: [{ type: 'write', verb: 'create' }], subject: pod }]);
+    const detail = { user: 'system:kube-controller-manager', verb: 'create' };
+    cluster.trace.append([{ ...commit, intents: [{ type: 'write', verb: 'create' }], subject: pod, detail }]);
     await expect.element(screen.getByText('The ReplicaSet controller created 1 pod for ReplicaSet web.')).toBeVisible();
   });
 

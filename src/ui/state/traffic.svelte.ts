@@ -89,8 +89,8 @@ export class Traffic {
     } else if (event.gate === 'watch event') {
       found.push({ from: apiServer, to: event.component, tone: 'watch', heartbeat });
     } else if (event.gate === 'raft send') {
-      const to = event.detail?.to;
-      const isRaftHeartbeat = event.detail?.type === 'heartbeat' || event.detail?.type === 'heartbeatResp';
+      const to = event.detail.to;
+      const isRaftHeartbeat = event.detail.type === 'heartbeat' || event.detail.type === 'heartbeatResp';
       if (to) found.push({ from: event.component, to, tone: 'raft', heartbeat: isRaftHeartbeat });
     } else if (!heartbeat && isWorthHighlighting(event)) {
       this.#flash(event.component, this.#describe?.(event) ?? event.gate);

@@ -5,7 +5,7 @@ import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { type ClusterConfig, defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
 import { Partitions } from '../../cluster/partitions.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { Gate, ReceivedRecord } from '../../env/trace.ts';
+import type { Gate, TraceRecord } from '../../env/trace.ts';
 import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
 
@@ -188,7 +188,7 @@ export class FakeCluster implements Cluster {
   destroy = async () => {};
 
   /** Records an event and, while paused, waits for its gate. */
-  async gate(component: string, record: ReceivedRecord & { spanId?: string }): Promise<string> {
+  async gate(component: string, record: TraceRecord & { spanId?: string }): Promise<string> {
     const spanId = record.spanId ?? String(this.#span++).padStart(16, '0');
     const event = { ...record, component, time: Date.now(), traceId: '1'.repeat(32), spanId };
     if (this.#held.includes(record.gate)) {
@@ -222,10 +222,12 @@ export class FakeCluster implements Cluster {
     this.objects.set(key, stored);
     this.#notify(resource, before ? 'MODIFIED' : 'ADDED', stored);
     const { name, namespace, uid } = stored.metadata;
+    const verb = before ? 'update' : 'create';
     void this.gate('kube-apiserver-1', {
       gate: 'committed',
       subject: { kind, name, uid, resourceVersion, ...(namespace ? { namespace } : {}) },
-      intents: [{ type: 'write', verb: before ? 'update' : 'create' }],
+      intents: [{ type: 'write', verb }],
+      detail: { user: '', verb },
       ...(by ? { parentSpanId: by.spanId } : {}),
     });
     return stored;
@@ -374,6 +376,7 @@ export class FakeCluster implements Cluster {
         subject: { kind: 'Pod', namespace, name: pod.metadata.name },
         causes: [{ resourceVersion: bound.metadata.resourceVersion }],
         intents: [{ type: 'StartContainer', container: pod.spec.containers[0].name }],
+        detail: { call: 'StartContainer' },
       });
       const running = (ready: boolean) => ({
         ...bound,

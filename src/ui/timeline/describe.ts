@@ -23,7 +23,7 @@ export function weightOf(event: UnplacedEvent): Weight {
   if (event.gate === 'leader') return 'main';
   if (kind === 'Lease' || significance === 'heartbeat') return 'heartbeat';
   if (event.gate === 'raft') return significance === 'main' ? 'main' : 'heartbeat';
-  if (event.gate === 'request') return event.detail?.objectRef?.resource === 'leases' ? 'heartbeat' : 'detail';
+  if (event.gate === 'request') return event.detail.objectRef?.resource === 'leases' ? 'heartbeat' : 'detail';
   if (significance === 'setup') return 'own';
   if (isDetail(event, significance)) return 'detail';
   if (intentOf(event, 'deleteContents')) return 'main';
@@ -74,7 +74,7 @@ export function describeEvent(event: UnplacedEvent): string {
   const action = describeIntents(event);
   switch (event.gate) {
     case 'watch event': {
-      const type = event.saw?.type;
+      const type = event.saw.type;
       return `sees ${subject} ${changes[String(type)] ?? ''}`.trim();
     }
     case 'dequeue': {
@@ -84,13 +84,13 @@ export function describeEvent(event: UnplacedEvent): string {
       return action ? `${action}: ${subject}` : `dequeues ${subject}`;
     }
     case 'container': {
-      const pid = event.detail?.pid;
+      const pid = event.detail.pid;
       return typeof pid === 'number' && pid > 0 ? `${action} as process ${pid}` : (action ?? subject);
     }
     case 'raft': {
       const { detail } = event;
       if (action) return action;
-      return detail ? `${detail.role ?? 'member'}, commit index ${detail.commit ?? '?'}` : '';
+      return detail ? `${detail.role}, commit index ${detail.commit}` : '';
     }
     default:
       return action ?? subject;

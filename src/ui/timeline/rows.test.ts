@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { describeAction } from '../../explain/narrate/action-text.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import { TraceLog } from '../../trace/log.ts';
-import { event } from '../../trace/testing/event.ts';
+import { event, type PartialEvent } from '../../trace/testing/event.ts';
 import { weightOf } from './describe.ts';
 import { describeBackground, type Row, Rows } from './rows.ts';
 
-const at = (seconds: number, change: Partial<UnplacedEvent>): UnplacedEvent =>
+const at = (seconds: number, change: PartialEvent): UnplacedEvent =>
   event({ time: seconds * 1000, spanId: `s${seconds}`, ...change });
 const renewal = (seconds: number) => at(seconds, { gate: 'committed', subject: { kind: 'Lease', name: 'node-1' } });
 const scale = (seconds: number, name = 'web') =>

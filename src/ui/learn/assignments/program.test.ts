@@ -125,7 +125,7 @@ test('the program of every bundled assignment is collected', async () => {
   ).toEqual(paths.sort());
 });
 
-test("an old tab's edit continues the program, another sandbox's copy does not, and a deleted version stays deleted", async () => {
+test("an edit in the program's former sandbox continues it, another sandbox's copy does not, and a deleted version stays deleted", async () => {
   await writeSandbox('x', { [file]: 'first' });
   await open('a');
   await writeSandbox('x', { [file]: 'second' });

@@ -22,15 +22,14 @@ import { actorName, withActorNames } from './recording-actors.ts';
 /** Without the controller's name, each replica has its own lifeline, on which its faults appear too. */
 function byReplica(event: TraceEvent): TraceEvent {
   if (event.gate !== 'dequeue' && event.gate !== 'reconcile') return event;
-  const { controller, ...detail } = event.detail ?? {};
-  return controller && isReplica(event.component) ? { ...event, detail } : event;
+  return event.detail && isReplica(event.component) ? { ...event, detail: { ...event.detail, controller: '' } } : event;
 }
 
 const isNote = ({ gate, detail }: TraceEvent, kind: 'fault' | 'read') => gate === 'process' && detail?.[kind] === true;
 
 /** The user acted on an object that does not exist. Its red row would distract from the program's mistake. */
 const isUserMiss = ({ gate, detail }: TraceEvent) =>
-  gate === 'request' && detail?.responseStatus === 404 && detail.user === 'kubernetes-admin';
+  gate === 'request' && detail.responseStatus === 404 && detail.user === 'kubernetes-admin';
 
 /** "db-10" does not mention "db-1". */
 function mentions(line: string, text: string): boolean {

@@ -10,7 +10,12 @@ const plan: UnplacedEvent = {
   spanId: 'plan',
   gate: 'reconcile',
   subject: { kind: 'ReplicaSet', name: 'web' },
-  detail: { controller: 'replicaset-controller', reads: ['Pod'], writes: [{ verb: 'create', kind: 'Pod', count: 2 }] },
+  detail: {
+    controller: 'replicaset-controller',
+    key: 'web',
+    reads: ['Pod'],
+    writes: [{ verb: 'create', kind: 'Pod', count: 2 }],
+  },
 };
 const commit: UnplacedEvent = {
   ...base,
@@ -19,6 +24,7 @@ const commit: UnplacedEvent = {
   gate: 'committed',
   intents: [{ type: 'write', verb: 'create' }],
   subject: { kind: 'Pod', name: 'web-a', resourceVersion: '7' },
+  detail: { user: 'system:serviceaccount:kube-system:replicaset-controller', verb: 'create' },
 };
 
 test.each([

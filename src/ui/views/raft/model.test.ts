@@ -80,7 +80,7 @@ test('rewinding uses a recorded frame, or else the trace', () => {
   expect([1000, 5200, 9000].map((time) => history.at(time)?.time)).toEqual([undefined, 5500, undefined]);
 
   const events = [40, 80].map((time): TraceEvent => {
-    const detail = { role: 'leader', term: 1, leader: 'etcd-1', commit: time } as const;
+    const detail = { role: 'leader', term: 1, leader: 'etcd-1', commit: time, applied: time } as const;
     return { gate: 'raft', component: 'etcd-1', time, seq: time, traceId: '', spanId: '', detail };
   });
   const at = (time: number) => frameFromTrace(events, { time, processes: [], cutOff: new Set() }, frameOf({}));

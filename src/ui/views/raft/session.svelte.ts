@@ -239,7 +239,7 @@ export class RaftSession {
         traceId: span.padStart(32, '0'),
         spanId: span.padStart(16, '0'),
         intents: [{ type: 'sendRaftMessage', messageType: type, to }],
-        detail: { type, from, to, term, reject },
+        detail: { type, from, to, term, reject, fate: 'sent' },
       });
     }
   }

@@ -72,7 +72,7 @@ export function binderOf({ metadata: { name, uid } }: Pod, log: TraceLog): strin
         subject?.uid === uid &&
         log.span(spanId).some((event) => bindingPath.test(intentOf(event, 'request')?.path ?? '')),
     );
-  return commit?.detail?.user;
+  return commit?.detail.user;
 }
 
 /** "2–4: unschedulable" */

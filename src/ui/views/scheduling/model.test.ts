@@ -2,7 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest';
 import type { Pod } from '../../../api/generated/types.ts';
-import type { ReceivedRecord } from '../../../env/trace.ts';
+import type { TraceRecord } from '../../../env/trace.ts';
 import type { FailureRecord } from '../../../env/trace-payloads/scheduling.ts';
 import { readSchedulerConfiguration } from '../../../scheduler/config/read.ts';
 import { CycleState } from '../../../scheduler/framework/types.ts';
@@ -23,7 +23,7 @@ import {
 import { buildTable, nodesLabel, pluginLabel } from './table.ts';
 
 /** Each argument holds the records of one span. */
-function traced(...spans: ReceivedRecord[][]) {
+function traced(...spans: TraceRecord[][]) {
   const log = new TraceLog();
   const common = {
     time: 0,
@@ -40,7 +40,7 @@ async function schedule(cluster: SchedulerFixture, incoming: Pod) {
   const state = new CycleState();
   const decision = cluster.decide(incoming, state);
   const { detail } = cycleRecord(cluster, state, incoming, decision);
-  const records: ReceivedRecord[] = [{ gate: 'schedule', detail }];
+  const records: TraceRecord[] = [{ gate: 'schedule', detail }];
   if ('diagnosis' in decision && !decision.diagnosis.preFilterMessage) {
     const { message } = await cluster.framework.postFilter(state, incoming, decision.diagnosis.rejected);
     const preemption = preemptionRecord(state, incoming);
@@ -194,12 +194,15 @@ describe('preemption', () => {
 test('attempts are numbered from the queue, merged if identical, and kept for a deleted pod', async () => {
   const rejected = (await schedule(newFixture({ nodes: [node('a', { taints })] }), pod('web'))).records;
   const placed = (await schedule(newFixture({ nodes: [node('a')] }), pod('web'))).records;
-  const failed = (stage: FailureRecord['stage']): ReceivedRecord => ({
+  const failed = (stage: FailureRecord['stage']): TraceRecord => ({
     gate: 'schedule failed',
     detail: { stage, message: 'timeout' },
   });
   const { attempts, events } = traced(
-    [{ gate: 'dequeue', saw: { attempts: 3 } }, ...rejected],
+    [
+      { gate: 'dequeue', saw: { attempts: 3, active: 0, backoff: 0, unschedulable: 0, gated: 0, inFlight: 1 } },
+      ...rejected,
+    ],
     rejected,
     [failed('cycle')],
     [...placed, failed('binding')],

@@ -13,11 +13,11 @@ const isComponent = (user = '') => builtInUser.test(user) || user === installerU
 
 /** With `kubectl --as` or a token, the learner can be any user, so this recognizes the components instead. */
 export const isObjectEdit = ({ gate, detail }: UnplacedEvent): boolean =>
-  gate === 'committed' && !isComponent(detail?.user);
+  gate === 'committed' && !isComponent(detail.user);
 
 /** The same for a write that waits at its gate. */
 export const isPendingEdit = ({ gate, detail }: UnplacedEvent): boolean =>
-  gate === 'write' && !isComponent(detail?.user);
+  gate === 'write' && !isComponent(detail.user);
 
 /** For a path that has changed. The page itself copies dotfiles from the learner's other sandboxes. */
 export const isFileEdit = (tree: FileTree, path: string): boolean => !isSynchronizedDotfile(tree, path);

@@ -27,7 +27,15 @@ test("ownWrites counts only the learner's writes since the lesson started", () =
   const subject = { kind: 'Pod', namespace: 'default', name: 'web' };
   for (const user of ['kubernetes-admin', 'system:kube-scheduler'])
     look.trace.append([
-      { gate: 'committed', component: 'api', time: 1, traceId: 'a', spanId: user, subject, detail: { user } },
+      {
+        gate: 'committed',
+        component: 'api',
+        time: 1,
+        traceId: 'a',
+        spanId: user,
+        subject,
+        detail: { user, verb: 'create' },
+      },
     ]);
   expect(ownWrites(look, { kind: 'Pod' })).toBe(1);
   expect(ownWrites({ ...look, began: 3 }, { kind: 'Pod' })).toBe(0);
