@@ -31,7 +31,7 @@ import { commitObserver, notePrecondition } from './commit-trace.ts';
 import { type DeletionPlan, planDeletion } from './deletion.ts';
 import { checkPreconditions, type DeleteOptions, uidPrecondition } from './preconditions.ts';
 import type { ResourceInfo } from './resource.ts';
-import { createErrors, updateErrors } from './stored-errors.ts';
+import { withoutStoredErrors } from './stored-errors.ts';
 import type { Strategy } from './strategy.ts';
 import { generatedName, keepSystemFields } from './system-fields.ts';
 import { copyField, desiredChanged, equalIgnoringTimestamps, shouldDeleteDuringUpdate } from './update-rules.ts';
@@ -180,7 +180,7 @@ export class Registry {
     writeLists(resource.type, object, true);
     const rollback = await strategy.beginCreate?.(object, context);
     try {
-      this.#throwIfInvalid(object, createErrors(resource, this.#validateNew(object), context));
+      this.#throwIfInvalid(object, withoutStoredErrors(this.#validateNew(object), resource, context));
       for (const warning of strategy.warnings?.(object, undefined) ?? []) context.warnings.add(warning);
       await options.admit?.(object, undefined);
       strategy.beforeWrite?.(object);
@@ -363,7 +363,7 @@ export class Registry {
         ...this.#checks.validate(resource, object, old),
         ...(strategy.validateUpdate?.(object, old, context.warnings) ?? []),
       ];
-      return updateErrors(resource, errors, () => this.#validateNew(old));
+      return withoutStoredErrors(errors, resource, context, () => this.#validateNew(old));
     }
     if (subresource === 'status') {
       const errors = this.#checks.validate(resource, object, old, 'status');

@@ -2,28 +2,29 @@
 // does not block a write. A new object, or a new error in a stored one, is refused.
 
 import { restoreHeader } from '../../api/endpoints/restore.ts';
-import { type FieldErrorList, renderError } from '../../api/field-error.ts';
+import { type FieldError, type FieldErrorList, renderError } from '../../api/field-error.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { ResourceInfo } from './resource.ts';
 
-/** The API groups in which earlier releases stored what is refused now: duplicate tolerations, and CEL literals. */
-const stricterGroups = ['node.k8s.io', 'admissionregistration.k8s.io', 'apiextensions.k8s.io', 'resource.k8s.io'];
+const runtimeClassToleration = /^scheduling\.tolerations\[\d+\]$/;
+const celExpression = /\.(rule|expression|\w+Expression)$/;
 
-/** The errors of an update, without those that the stored object has. */
-export function updateErrors(
-  { group }: ResourceInfo,
+/** What earlier releases stored: duplicate tolerations, and CEL with literals that no longer compile. */
+const mayBeStored = ({ type, field }: FieldError): boolean =>
+  (type === 'FieldValueDuplicate' && runtimeClassToleration.test(field)) ||
+  (type === 'FieldValueInvalid' && celExpression.test(field));
+
+/** The errors of a write, without those of the stored object that it updates or copies. */
+export function withoutStoredErrors(
   errors: FieldErrorList,
-  validateStored: () => FieldErrorList,
+  resource: ResourceInfo,
+  context: RequestContext,
+  validateOld: () => FieldErrorList = () => [],
 ): FieldErrorList {
-  if (errors.length === 0 || !stricterGroups.includes(group)) return errors;
-  const stored = new Set(validateStored().map(renderError));
-  return errors.filter((error) => !stored.has(renderError(error)));
-}
-
-/** The errors of a new object. A copy of a stored one needs only valid metadata, from which its key is built. */
-export function createErrors(resource: ResourceInfo, errors: FieldErrorList, context: RequestContext): FieldErrorList {
-  if (!stricterGroups.includes(resource.group) || !copiesStoredObject(resource, context)) return errors;
-  return errors.filter(({ field }) => field.startsWith('metadata'));
+  if (resource.custom || !errors.some(mayBeStored)) return errors;
+  const stored = copiesStoredObject(resource, context) ? errors : validateOld();
+  const ignored = new Set(stored.filter(mayBeStored).map(renderError));
+  return errors.filter((error) => !ignored.has(renderError(error)));
 }
 
 function copiesStoredObject({ kind }: ResourceInfo, { request, user }: RequestContext): boolean {

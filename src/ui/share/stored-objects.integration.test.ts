@@ -38,6 +38,8 @@ spec:
     storage: true
     schema: {openAPIV3Schema: {type: object, x-kubernetes-validations: [{rule: "'a' in [dyn(1), 'a']"}]}}`,
 };
+const bolts = { name: 'bolts.example.com' };
+const crd = { group: 'example.com', scope: 'Cluster', names: { plural: 'bolts', kind: 'Bolt' } };
 const users = `apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: names}
@@ -82,7 +84,20 @@ test('they are refused as new objects, but open from a link, run, and can be cha
   }
 });
 
+test('a link that edits such an expression updates the object in place', async () => {
+  const { follow, kubectl } = await open(1);
+  const manifests = objects['crd/bolts.example.com'];
+  const actions = [
+    { after: 0, ready: 0, apply: '{apiVersion: example.com/v1, kind: Bolt, metadata: {name: kept}}' },
+    { after: 0, ready: 0, apply: manifests.replace('dyn(1)', 'dyn(2)') },
+  ];
+  await follow({ manifests, faults: { killed: [], cuts: [] }, actions });
+  expect(await kubectl('get bolts -o name')).toContain('kept');
+});
+
 test.each([
+  ['a CRD without versions', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { metadata: bolts, spec: crd }],
+  ['a policy without a spec', '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies', { metadata: bolts }],
   ['an invalid name', '/apis/node.k8s.io/v1/runtimeclasses', { metadata: { name: 'A' }, handler: 'runc' }],
   ['an invalid pod', '/api/v1/namespaces/kube-system/pods', { metadata: { name: 'a' }, spec: { containers: [] } }],
 ])('a link cannot store %s', async (_, path, object) => {
