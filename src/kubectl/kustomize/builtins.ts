@@ -27,8 +27,10 @@ type Plugin<Config = KubeObject> = (items: Item[], config: Config, loader: Loade
 /** Makes a plugin that decodes its configuration with the schema `fields`, and then calls `run`. */
 const plugin =
   <const Fields extends object>(fields: Fields, run: Plugin<Decoded<Fields> & Pick<KubeObject, 'metadata'>>): Plugin =>
-  (items, config, loader) =>
-    run(items, decode({ ...header, ...fields, $: config.kind }, config) as Parameters<typeof run>[1], loader);
+  (items, config, loader) => {
+    const decoded = decode({ ...header, ...fields, $: config.kind }, config, { convertsScalars: true });
+    return run(items, decoded as Parameters<typeof run>[1], loader);
+  };
 
 const dataGenerator = (kind: 'ConfigMap' | 'Secret') =>
   plugin(generator, (items, { metadata: { name, namespace }, ...args }, loader) =>

@@ -78,7 +78,9 @@ export async function applyPatch(items: Item[], loader: Loader, patch: Patch): P
   if (Boolean(path) === Boolean(patch.patch)) throw new Error('must specify exactly one of patch and path');
   const source = path || 'patch';
   const text = path ? await loader.text(path) : patch.patch!.trim();
-  const values = readValues(text, source, { isPatch: true }).flatMap(flattenList);
+  const documents = readValues(text, source, { isPatch: true }).flatMap(flattenList);
+  // As upstream, a JSON patch is only the first document.
+  const values = Array.isArray(documents[0]) ? documents.slice(0, 1) : documents;
   if (values.length === 0) throw new Error(`${source}: the patch is empty`);
   if (values.length > 1 && target)
     throw new HintedError(

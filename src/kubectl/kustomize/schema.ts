@@ -32,18 +32,20 @@ function jsonType(value: unknown): string {
   return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
-export function decode<S extends Schema>(root: S, document: unknown): Decoded<S> {
+/** With `convertsScalars`, a number or boolean is read as its text where a string is expected. */
+export function decode<S extends Schema>(root: S, document: unknown, { convertsScalars = false } = {}): Decoded<S> {
   const read = (schema: Schema, value: unknown, struct: string, path: string): unknown => {
     if (schema === 'any' || schema === jsonType(value)) return value;
     if (schema === 'int64' && Number.isInteger(value)) return value;
     if (value === null) return schema === 'string' ? '' : {};
+    const lacksQuotes = schema === 'string' && typeof value !== 'object';
+    if (lacksQuotes && convertsScalars) return String(value);
     if (Array.isArray(schema) && Array.isArray(value)) return value.map((item) => read(schema[0], item, struct, path));
     if (schema === pairs && isObject(value))
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, read('string', item, struct, path)]));
     if (typeof schema === 'string' || !('$' in schema) || !isObject(value)) {
       const target = path ? `struct field ${struct}${path}` : 'value';
       const message = `json: cannot unmarshal ${jsonType(value)} into Go ${target} of type ${goType(schema)}`;
-      const lacksQuotes = schema === 'string' && typeof value !== 'object';
       throw lacksQuotes ? new HintedError(message, `Put the value of ${path.slice(1)} in quotes.`) : new Error(message);
     }
 

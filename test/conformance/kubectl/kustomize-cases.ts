@@ -236,6 +236,18 @@ secretGenerator: [{name: long, literals: [a=${'x'.repeat(120)}]}, {name: empty}]
   'order-custom': ['sortOptions: {order: legacy, legacySortOptions: {orderFirst: [Widget], orderLast: [Deployment]}}'],
   'numeric-tag': ['images: [{name: nginx, newTag: 1.20}]'],
   'integer-tag': ['images: [{name: nginx, newTag: 2}]'],
+  'numbers-in-plugins': [
+    'transformers: [t.yaml]',
+    {
+      't.yaml':
+        builtin('ImageTagTransformer', 'imageTag: {name: nginx, newTag: 1.20}') +
+        builtin('LabelTransformer', 'labels: {a: 1, b: true}\nfieldSpecs: [{path: metadata/labels, create: true}]'),
+    },
+  ],
+  'json-patch-in-two-documents': [
+    'patches: [{target: {kind: Service}, path: p.yaml}]',
+    { 'p.yaml': '- {op: add, path: /spec/ports/-, value: {port: 1}}\n---\n- {op: remove, path: /spec}' },
+  ],
   outside: ['resources: [../order/app.yaml]', { error: 'is not in or below' }],
   'directory-as-file': ['configMapGenerator: [{name: a, files: [d]}]', { 'd/a': 'a', error: 'must resolve to a file' }],
   'typed-config-map': ['configMapGenerator: [{name: a, type: b}]'],
