@@ -139,6 +139,13 @@ describe('Python packages', () => {
     expect(Object.values(advice)).toEqual(other ? [expect.stringContaining(`to pure==${other}`)] : []);
   });
 
+  test('a file whose version predates PEP 440 does not break the check of pins', async () => {
+    registry.addPythonFile('pure-2004d.tar.gz', toBytes('source'));
+    registry.addPythonFile('pure-2.0-py3-none-any.whl', wheel('a', '1'));
+    const advice = await (await openMirror().get('/_pypi/pins/pure==1.0')).json();
+    expect(advice).toEqual({ 'pure==1.0': expect.stringContaining('to pure==2.0') });
+  });
+
   test.each([
     ['2.0rc1', '2.0'],
     ['2.0.post1', '2.1'],

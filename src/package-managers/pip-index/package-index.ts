@@ -46,6 +46,9 @@ type FindNative = (project: string, client: Client) => Promise<IndexFile | undef
 /** `other` comes from a pin or a file name, and so may be no version at all. */
 const isNewer = (release: string, other: string) => valid(other) !== null && compare(release, other) > 0;
 
+/** Old files have versions such as pytz's 2004d, on which `satisfies` throws. */
+const matchesPin = (version: string, pin: string) => valid(version) !== null && satisfies(version, `==${pin}`);
+
 const sha256 = async (bytes: Bytes) => (await digestOf(bytes)).slice('sha256:'.length);
 
 /** The versions of the final releases among these files, in ascending order. */
@@ -140,7 +143,7 @@ export class PythonIndex {
       return `no version of ${project} is available here: check the name, or remove it if the application can do without it`;
     }
 
-    const pinned = files.filter((file) => satisfies(versionOf(file), `==${version}`));
+    const pinned = files.filter((file) => matchesPin(versionOf(file), version));
     const mayInstall = (file: PythonFile) => (isWheel(file) ? isUsableWheel(file) : !alwaysCompiled.has(name));
     if (pinned.some(mayInstall)) return undefined;
     if (pinned.length === 0 && failure) {
