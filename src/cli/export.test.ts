@@ -2,6 +2,7 @@ import { existsSync, readFileSync, renameSync, rmSync, truncateSync } from 'node
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { pack } from '../helm/chart/archive.ts';
 import { listFiles } from './course/folder.ts';
 import { courseOfPage, reportUrlOfPage } from './course/page-files.ts';
 import { maxFileBytes } from './course/site-files.ts';
@@ -61,6 +62,17 @@ test('a chart in a code page is published as UTF-8, with a warning', async () =>
   expect(index).toContain('Bücher für alle');
   expect(files[`course/charts/${/\w+\.tgz/.exec(index)}`]).toContain('title: Grüße');
   expect(printed.join('\n')).toContain('values.yaml:1: not Unicode, so it was read as windows-1252');
+});
+
+test('a packed subchart in a code page is refused', async () => {
+  const { course, edit, publish } = setUp();
+  edit('course.yaml', '# charts', 'charts');
+  const subchart = new Map([
+    ['Chart.yaml', Buffer.from('apiVersion: v2\nname: db\nversion: 1.0.0\n')],
+    ['values.yaml', Buffer.from('title: Grüße\n', 'latin1')],
+  ]);
+  writeFiles(course, { 'charts/shop/Chart.yaml': chart, 'charts/shop/charts/db.tgz': await pack('db', subchart, 0) });
+  await expect(publish()).rejects.toThrow('subchart db: cannot load values.yaml');
 });
 
 test('the title stays text', async () => {

@@ -24,6 +24,9 @@ const byteOrderMark = /^\uFEFF/;
 const noBreakSpace = /[\u00a0\u2007\u202f]/g;
 const zeroWidthCharacter = /[\u200b\u2060]/g;
 
+/** A space that `plainText` replaces or removes. */
+export const invisibleSpace = new RegExp(`${noBreakSpace.source}|${zeroWidthCharacter.source}`);
+
 /** Normalizes line endings and spaces. */
 export const plainText = (text: string): string =>
   text.replace(byteOrderMark, '').replace(/\r\n?/g, '\n').replace(noBreakSpace, ' ').replace(zeroWidthCharacter, '');

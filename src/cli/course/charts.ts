@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { pack } from '../../helm/chart/archive.ts';
 import { type Chart, loadArchive, loadPath } from '../../helm/chart/load.ts';
 import { chartId } from '../../helm/chart/metadata.ts';
-import { requireDependencies } from '../../helm/commands/inputs.ts';
+import { requireDependencies, requireUnicodeYaml } from '../../helm/commands/inputs.ts';
 import type { HelmIo } from '../../helm/context.ts';
 import { digestOf, type IndexEntry } from '../../helm/repository.ts';
 import { matchingVersions } from '../../helm/semver.ts';
@@ -13,7 +13,6 @@ import type { Course } from '../../lessons/courses/format.ts';
 import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import { wrapError } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { isUnpublished, listFiles, resolveInside } from './folder.ts';
 import type { Problems } from './problems.ts';
 import type { CourseFolder } from './read.ts';
@@ -80,6 +79,8 @@ export async function courseCharts(
     checkSize('its archive', archive);
     // Helm's limits apply only when a student unpacks it.
     const packed = await loadArchive(helmIo(), archive);
+    // A packed subchart is not converted.
+    requireUnicodeYaml(packed);
     const name = `${contentHash(archive)}.tgz`;
     site.set(`course/charts/${name}`, archive);
     index.set(chartId(metadata), { ...packed.metadata, urls: [name], digest: digestOf(archive) });
@@ -87,6 +88,6 @@ export async function courseCharts(
   for (const { path, line } of charts) await add(path).catch(wrapError(`${file}:${line}: ${path}`));
   if (index.size === 0) return site;
   const versions = matchingVersions([...index.values()], anyVersion);
-  const entries = Object.fromEntries(groupBy(versions, ({ name }) => name));
+  const entries = Object.fromEntries(Map.groupBy(versions, ({ name }) => name));
   return site.set('course/charts/index.yaml', Buffer.from(toYaml(asJson({ apiVersion: 'v1', entries }))));
 }

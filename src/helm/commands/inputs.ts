@@ -55,7 +55,7 @@ export function requireDependencies(chart: Chart): Chart {
 }
 
 /** Loading a chart accepts invalid bytes, so that a course can convert them. */
-function requireUnicodeYaml({ files, subcharts }: Chart, prefix = ''): void {
+export function requireUnicodeYaml({ files, subcharts }: Chart, prefix = ''): void {
   for (const file of ['Chart.yaml', 'values.yaml'])
     requireUnicode(files.get(file) ?? new Uint8Array(), `${prefix}cannot load ${file}`);
   for (const subchart of subcharts)

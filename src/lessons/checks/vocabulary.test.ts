@@ -20,7 +20,7 @@ spec:
             status: {type: object, x-kubernetes-preserve-unknown-fields: true}
 `;
 const text = '---\ntitle: T\nsummary: S\nminutes: 1\n---\n## Step\nDefine Pools. Add `priority`, and watch `backlog`.';
-const program = "const plan = 'give it a queue';";
+const program = "// Wait until it has ended.\nconst plan = 'give it a queue';";
 const files = new Map(Object.entries({ 'lesson.md': text, 'solution/crd.yaml': crd, 'solution/main.ts': program }));
 const vocabulary = new Vocabulary(readFolder('lesson', files));
 const emptyCluster: Evidence = { served: [], objects: [], hasExisted: false };

@@ -70,6 +70,8 @@ function conditionStatusProblem(field: FieldTest): string | undefined {
   return isStatus ? valueProblem(conditionStatus, field) : undefined;
 }
 
+const commentLine = /^[ \t]*(#|\/\/).*/gm;
+
 export const isBuiltInKind = (kind: string): boolean => match(builtInKinds, kind) !== undefined;
 
 /** The names that one lesson's conditions may use. */
@@ -77,6 +79,7 @@ export class Vocabulary {
   readonly #kinds: KnownKind[];
   /** The words of the lesson's text and files, apart from its conditions, in lowercase. */
   readonly #words: Set<string>;
+  /** Without comments, which reach no event. */
   readonly #fileText: string;
 
   /** `installed` has the further objects that the lesson's cluster may get, of which the CRDs count. */
@@ -92,8 +95,9 @@ export class Vocabulary {
       ...blocks.map((block) => ('text' in block ? block.text : '')),
       ...tasks.flatMap(({ title, hints }) => [title, ...hints]),
     ]);
-    this.#fileText = ownFiles.map((file) => file.text).join('\n');
-    const text = [intro, ...prose, this.#fileText].join('\n');
+    const fileText = ownFiles.map((file) => file.text).join('\n');
+    this.#fileText = fileText.replace(commentLine, '');
+    const text = [intro, ...prose, fileText].join('\n');
     this.#words = new Set(text.toLowerCase().match(/\w+/g));
   }
 

@@ -1,6 +1,7 @@
 // Reasons and alternatives for common tools that cannot run in a browser.
 
 import { buildWithDocker } from '../../api/docker-nodes.ts';
+import { invisibleSpace } from '../../lib/shell-parser.ts';
 import { shellAddons } from '../addons/registry.ts';
 import { quotedIfNeeded } from '../interpreter/quoting.ts';
 import type { State } from '../interpreter/state.ts';
@@ -76,7 +77,7 @@ export const lineEndingHint = (file: string): string =>
 
 /** The correction for a name that was not found because of a character that an editor does not show. */
 export function invisibleCharacterHint(name: string): string | undefined {
-  if (/[\u00a0\u2007\u202f\u200b\u2060]/.test(name))
+  if (invisibleSpace.test(name))
     return 'The line has a no-break or zero-width space, as text from a web page may. Retype its spaces.';
   return undefined;
 }
