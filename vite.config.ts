@@ -71,13 +71,23 @@ export default defineConfig({
       'test/browser/**/*.test.ts',
     ],
   },
-  build: { target: 'es2023', sourcemap: false, chunkSizeWarningLimit: 4500, rolldownOptions },
+  build: {
+    target: 'es2023',
+    sourcemap: false,
+    chunkSizeWarningLimit: 4500,
+    modulePreload: { polyfill: false },
+    rolldownOptions: {
+      ...rolldownOptions,
+      // Svelte's unused class for custom elements would otherwise stay in the first chunk.
+      treeshake: { moduleSideEffects: [{ test: /svelte.+custom-element\.js$/, sideEffects: false }] },
+    },
+  },
   test: {
     // a machine that runs everything at once may take long for anything
     expect: { poll: { timeout: 30_000 } },
     hookTimeout: 60_000,
     // steps share transformed modules; `npx vitest --clearCache` deletes them
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     sequence: { sequencer: ModuleResetsLast },
     globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [

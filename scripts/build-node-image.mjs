@@ -4,7 +4,4 @@
 //   node scripts/build-node-image.mjs --ready      the node, and the images that need no download
 //   node scripts/build-node-image.mjs --site=DIR   also adds each finished image to the site that is served from DIR
 
-import { register } from 'tsx/esm/api';
-
-register(); // Node 20 cannot import TypeScript by itself
-await import('./build-node-image/main.mjs');
+import './build-node-image/main.mjs';

@@ -1,4 +1,4 @@
-// The long kill sweep of the store in Chromium: tsx scripts/etcd-kills.ts [kills, default 500].
+// The long kill sweep of the store in Chromium: node scripts/etcd-kills.ts [kills, default 500].
 
 import { spawn } from 'node:child_process';
 import { bin } from './lib/run.mjs';

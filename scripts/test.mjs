@@ -5,5 +5,4 @@ import { ensureDependencies, ensureGenerated } from './lib/run.mjs';
 await ensureDependencies();
 await ensureGenerated();
 // in this process, so that the runner receives signals and has time to stop its steps
-(await import('tsx/esm/api')).register();
 await import('./test/main.ts');

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { madeFrom, programs } from '../src/shell/wasm/programs/manifest.ts';
 import { sourceHash } from './utilities.ts';
 
-it('the utilities were compiled from the current recipes (if not: npx tsx scripts/utilities.ts)', () => {
+it('the utilities were compiled from the current recipes (if not: node scripts/utilities.ts)', () => {
   expect(madeFrom).toBe(sourceHash());
 });
 

@@ -21,16 +21,11 @@ concurrency:
 
 jobs:
   quick:
-    name: npm test (${{ matrix.os }}, Node ${{ matrix.node }})
+    name: npm test (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
         os: ${{ fromJSON(inputs.linux-only && '["ubuntu-latest"]' || '["ubuntu-latest", "macos-latest"]') }}
-        node: [26]
-        include:
-          # the oldest supported release
-          - os: ubuntu-latest
-            node: 20
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
@@ -39,7 +34,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - id: cache
         uses: actions/cache/restore@v5
@@ -59,7 +54,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-logs-${{ matrix.os }}-${{ matrix.node }}-${{ github.run_attempt }}
+          name: test-logs-${{ matrix.os }}-${{ github.run_attempt }}
           path: test-logs
           retention-days: 14
 

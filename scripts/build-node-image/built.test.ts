@@ -32,7 +32,7 @@ it('a node and its first container images are made with no program but Node, and
     const printed = await new Promise<string>((resolve) => {
       // with this mirror every download fails at once
       const env = { PATH: '', XDG_CACHE_HOME: cache, DRYDOCK_DEBIAN_MIRROR: 'none' };
-      const args = ['--import=tsx', '--input-type=module', '-e', script];
+      const args = ['--input-type=module', '-e', script];
       execFile(process.execPath, args, { cwd: here, env }, (_, stdout, stderr) => resolve(stdout + stderr));
     });
     const [, missing] = /^missing: (.*)$/m.exec(printed) ?? [];

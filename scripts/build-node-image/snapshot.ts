@@ -1,6 +1,6 @@
 // Boots the node once under Node.js, warms what every container start needs, and saves the machine: its state, and beside it the cold pages.
 //
-//   tsx snapshot.ts <kernel> <initramfs> <bios> <vga bios> <v86.wasm> <images directory> <memory MiB> <images to preload, comma-separated> <out>
+//   node snapshot.ts <kernel> <initramfs> <bios> <vga bios> <v86.wasm> <images directory> <memory MiB> <images to preload, comma-separated> <out>
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

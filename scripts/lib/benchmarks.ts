@@ -58,6 +58,5 @@ export async function runBenchmark(args: string[], folder = join(root, 'test', '
     return usageErrorCode;
   }
 
-  // On Windows, the tsx command needs a shell, which would reinterpret the arguments.
-  return run(process.execPath, ['--import=tsx', join(folder, `${name}.ts`), ...benchmarkArgs]);
+  return run(process.execPath, [join(folder, `${name}.ts`), ...benchmarkArgs]);
 }

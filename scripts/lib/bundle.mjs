@@ -88,7 +88,7 @@ export async function bundle(entry) {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
     logLevel: 'error',
     plugins: [rawImports],

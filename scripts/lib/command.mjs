@@ -20,7 +20,7 @@ export async function buildCommand(outDir = join(root, 'cli')) {
       ssr: 'src/cli/main.ts',
       outDir,
       emptyOutDir: true,
-      target: 'node20',
+      target: 'node26',
       rolldownOptions: {
         output: {
           entryFileNames: 'drydock.mjs',

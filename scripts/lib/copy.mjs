@@ -1,4 +1,4 @@
-// Replaces fs.cpSync and fs.cp. On Windows, their native code in Node 22 and later has crashed, or copied nothing, if a
+// Replaces fs.cpSync and fs.cp. On Windows, their native code has crashed, or copied nothing, if a
 // path was not ASCII.
 
 import { copyFileSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { closure, type LazyModule, mergeChunks } from './merge-chunks.ts';
 
@@ -17,9 +17,9 @@ test('small modules share a chunk, and a large library stays with its only user'
   ]);
 });
 
-test('chunks have no import cycle, and add no optional code to an entry that had none', () => {
+test('chunks have no import cycle, and add no optional code to an entry that had none', async () => {
   const shape = fc.record({ size: fc.nat(100), imports: fc.array(fc.nat(29).map(String), { maxLength: 2 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(shape, { minLength: 30, maxLength: 30 }),
       fc.integer({ min: 1, max: 2000 }),

@@ -26,7 +26,7 @@ export async function must(command, args, options) {
   }
 }
 
-const packages = { tsc: '@typescript/native', biome: '@biomejs/biome', depcruise: 'dependency-cruiser' };
+const packages = { tsc: 'typescript', biome: '@biomejs/biome', depcruise: 'dependency-cruiser' };
 
 /** The script of a tool that our dependencies installed, for Node to run: on Windows what is in node_modules/.bin needs a shell. */
 export function bin(name) {
@@ -57,7 +57,7 @@ const installFlags = [
   '--no-legacy-peer-deps',
   '--install-strategy=hoisted',
   '--bin-links',
-  // Puppeteer declares Node.js 22, and works with 20.
+  // Some packages declare only the releases of Node.js that their authors have tested.
   '--no-engine-strict',
   // No package needs its install script, so the user need not approve any.
   '--ignore-scripts',
@@ -79,6 +79,10 @@ export async function npmInstall(cwd, ...args) {
 
 /** Installs the npm dependencies unless they are those of package-lock.json already. */
 export async function ensureDependencies() {
+  if (!process.features.typescript) {
+    console.error(`Drydock needs Node.js 26 or newer, with its support for TypeScript. This is ${process.version}.`);
+    process.exit(1);
+  }
   const stamp = join(root, 'node_modules', '.drydock-lock');
   const wanted = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))

@@ -37,7 +37,7 @@ function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
 async function stopGroups(groups: number[]): Promise<void> {
   // on SIGINT, Playwright prints what was running and removes its temporary profiles
   let left = liveGroups(groups).filter((group) => signalGroup(group, 'SIGINT'));
-  for (const end = Date.now() + graceMs; left.length > 0 && Date.now() < end; ) {
+  for (const end = Date.now() + graceMs; left.length > 0 && Date.now() < end;) {
     await sleep(200);
     left = liveGroups(left).filter((group) => signalGroup(group, 0));
   }

@@ -140,7 +140,6 @@ export function releaseSteps(seed?: number): Step[] {
     step('database', longSuite('suites/nodes/database')),
     step('prometheus', onLinux(...vitest('integration', '--bail=1', prometheusTests))),
     step('windows', { command: vitest('integration', windowsTests), after: ['build'] }),
-    step('newest-node', inPage('scripts/test/newest-node.ts', '--port={port}')),
     ...suite('corpus', chunks(snippetFiles(), 3), (files) =>
       playwright(spec('paste'), `--grep=${corpusTitle} (${files.join('|')})`),
     ),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { JsonTestResults } from 'vitest/reporters';
+import type { JsonTestResults } from 'vitest/node';
 import { countTests, unexpectedSkips } from './report.ts';
 
 test('skips are counted by reason, and those for a missing program are unexpected', () => {

@@ -8,7 +8,7 @@ const folder = mkdtempSync(join(tmpdir(), 'drydock-rerun-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const path = (name: string) => join(folder, name);
 for (const name of 'abcd') writeFileSync(path(name), '');
-writeFileSync(path('property'), "import fc from 'fast-check';");
+writeFileSync(path('property'), "import * as fc from 'fast-check';");
 writeFileSync(path('random'), 'Math.random()');
 
 /** A Vitest run, given each file's errors: one per test, empty if it passed. */

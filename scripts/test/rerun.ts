@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { JSONReport } from '@playwright/test/reporter';
-import type { JsonTestResults } from 'vitest/reporters';
+import type { JsonTestResults } from 'vitest/node';
 import { type Counts, countTests } from './report.ts';
 
 export interface Attempt {

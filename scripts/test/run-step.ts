@@ -26,10 +26,8 @@ const durationReporter = './scripts/test/duration-reporter.ts';
 
 const readJson = (path: string) => (existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined);
 
-function nodeArguments(tool: string): string[] {
-  if (tool.endsWith('.ts')) return [bin('tsx'), tool];
-  return [tool.endsWith('.mjs') ? tool : bin(tool)];
-}
+/** A tool is one of our scripts, or the command of a package. */
+const scriptOf = (tool: string) => (/\.(ts|mjs)$/.test(tool) ? tool : bin(tool));
 
 /** Runs a step's command, for all its test files or only `files`. */
 async function attempt(step: Step, options: StepOptions, files?: string[], port?: number): Promise<Attempt> {
@@ -68,7 +66,7 @@ async function attempt(step: Step, options: StepOptions, files?: string[], port?
   };
   try {
     if (files) onOutput(`\n=== ${step.name} reruns ${files.join(', ')}\n`);
-    const ok = await runProcessTree([...nodeArguments(tool), ...args], { env, signal: options.signal, onOutput });
+    const ok = await runProcessTree([scriptOf(tool), ...args], { env, signal: options.signal, onOutput });
     return { ok, output, report: options.signal.aborted ? undefined : readJson(report) };
   } finally {
     rmSync(scratch, { recursive: true, force: true });

@@ -24,9 +24,14 @@ const steps: Step[] = [
   { name: 'lint', tiers: ['quick'], command: ['biome', 'ci', '--error-on-warnings', '.'] },
   // Biome's Svelte formatter adds whitespace to inline markup, which changes the page.
   { name: 'markup', tiers: ['quick'], command: ['prettier', '--check', '--cache', 'src/**/*.svelte'] },
-  { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--tsgo', '--threshold', 'warning'] },
+  { name: 'svelte', tiers: ['quick'], command: ['svelte-check', '--threshold', 'warning'] },
   // svelte-check runs the same compiler on everything in tsconfig.json
-  { name: 'types', tiers: ['quick'], command: ['tsc', '--noEmit', '-p', '.'], coveredBy: 'svelte' },
+  {
+    name: 'types',
+    tiers: ['quick'],
+    command: ['tsc', '--noEmit', '--runExternalCode', '-p', '.'],
+    coveredBy: 'svelte',
+  },
   {
     name: 'smoke',
     tiers: ['quick'],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { duplicate, invalid, notSupported, path, renderError, required, tooLong, tooMany } from './field-error.ts';
 import { humanDuration, shortHumanDuration } from './human-duration.ts';
@@ -117,7 +117,7 @@ describe('labels', () => {
       '"Like" is not a valid label selector operator',
     );
   });
-  test('text form parses back', () => {
+  test('text form parses back', async () => {
     const word = fc.stringMatching(/^[a-z][a-z0-9]{0,8}$/).filter((w) => w !== 'in' && w !== 'notin');
     const requirement: fc.Arbitrary<Requirement> = fc.oneof(
       fc.record({ key: word, operator: fc.constantFrom('=', '!='), values: fc.tuple(word) }),
@@ -128,7 +128,7 @@ describe('labels', () => {
       }),
       fc.record({ key: word, operator: fc.constantFrom('exists', '!'), values: fc.constant([]) }),
     ) as fc.Arbitrary<Requirement>;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(requirement, { maxLength: 4 }), (list) => {
         const sorted = [...list].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
         expect(parseSelector(formatSelector(sorted))).toEqual(sorted);
@@ -186,13 +186,13 @@ describe('quantity', () => {
     expect(quantityValue('1.1')).toBe(2);
     expect(quantityMilliValue('250m')).toBe(250);
   });
-  test('canonical text is a fixed point and keeps the value', () => {
+  test('canonical text is a fixed point and keeps the value', async () => {
     const text = fc.tuple(
       fc.integer({ min: -99999, max: 99999 }),
       fc.nat(999),
       fc.constantFrom('', 'm', 'k', 'Ki', 'Mi', 'G', 'Ti', 'e3', 'u'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, ([whole, fraction, suffix]) => {
         const source = `${whole}.${fraction}${suffix}`;
         const canonical = canonicalQuantity(source);

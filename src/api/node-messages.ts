@@ -17,9 +17,7 @@ export const waitingForApproval = 'WaitingForApproval';
 
 /** What a Linux node suggests for an image that it does not bundle. */
 export type ImageAdvice =
-  | { kind: 'renamed' | 'typo'; image: string }
-  | { kind: 'list'; images: string }
-  | { kind: 'specific'; text: string };
+  { kind: 'renamed' | 'typo'; image: string } | { kind: 'list'; images: string } | { kind: 'specific'; text: string };
 
 function describeAdvice(advice: ImageAdvice): string {
   switch (advice.kind) {

@@ -43,8 +43,6 @@ import { WatchCache } from './storage/watch-cache.ts';
 import { builtInStrategies } from './strategies/index.ts';
 import { keepServiceRanges } from './strategies/service-range-keeper.ts';
 
-export type { ApiServerConfig } from './config.ts';
-
 export interface ApiServer extends Running {
   /** Serves one request; never rejects. */
   handle(request: Request): Promise<Response>;

@@ -126,7 +126,10 @@ export async function servePage(call: Call): Promise<void> {
   if (flags.kubeconfig === undefined) warnIfNoNodeImage(directory);
 }
 
-/** `others` is the number of further ports to try if the requested one is taken. */
+/**
+ * `others` is the number of further ports to try if the requested one is taken.
+ * @public Also called by scripts/start.mjs.
+ */
 export async function servePageFrom(directory: string, flags: PageFlags, others = 0) {
   const { port, host, open: show, outside, docker, etcd } = flags;
   const remote =

@@ -47,7 +47,7 @@ export function readFrames(bytes: Uint8Array): FrameScan {
   const frames: Frame[] = [];
   let firstBad: number | undefined;
   let lastGood = -1;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = hasHeader(view, at) ? frameEnd(view, at) : undefined;
     if (end === undefined) {
       // the length may be what is damaged, so the next frame can start anywhere

@@ -14,8 +14,7 @@ export type Intent =
   | ProcessIntent;
 
 type ServerIntent =
-  | { type: 'request'; method: string; path: string }
-  | { type: 'write'; verb: string; subresource?: string };
+  { type: 'request'; method: string; path: string } | { type: 'write'; verb: string; subresource?: string };
 
 /** Free text from a user's program or an assignment's scenario, which is shown as it is. */
 type TextIntent = { type: 'text'; text: string };
@@ -102,16 +101,10 @@ type AddonIntent =
   | { type: 'prepareProxyConfig'; pods: string | number };
 
 type SchedulerIntent =
-  | { type: 'findNode' | 'unschedulable' | 'retryScheduling' }
-  | { type: 'bind' | 'preempt'; node: string };
+  { type: 'findNode' | 'unschedulable' | 'retryScheduling' } | { type: 'bind' | 'preempt'; node: string };
 
 export type StopReason =
-  | 'LivenessProbe'
-  | 'StartupProbe'
-  | 'SpecChanged'
-  | 'Resize'
-  | 'RestartAllContainers'
-  | 'Unknown';
+  'LivenessProbe' | 'StartupProbe' | 'SpecChanged' | 'Resize' | 'RestartAllContainers' | 'Unknown';
 
 /** A kubelet's plan for a pod. */
 type SyncPodIntent =

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerHeap } from './timer-heap.ts';
 
-test('returns timers by due time, then by creation, and skips cancelled ones', () => {
-  fc.assert(
+test('returns timers by due time, then by creation, and skips cancelled ones', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ due: fc.integer({ min: 0, max: 20 }), cancelled: fc.boolean() }), { maxLength: 300 }),
       (timers) => {

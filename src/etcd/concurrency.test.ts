@@ -67,7 +67,7 @@ test('election: campaign, observe, proclaim, resign, and the next one leads', as
       signal: watching.signal,
     });
     const reader = (response.body as ReadableStream<Uint8Array>).getReader();
-    for (let text = ''; ; ) {
+    for (let text = ''; ;) {
       const { done, value } = await reader.read();
       if (done) return;
       text += new TextDecoder().decode(value);

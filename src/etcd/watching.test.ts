@@ -24,7 +24,7 @@ test('a stalled watcher blocks no writes, and later receives all events in order
   expect(c.member(c.names[1] as string).inspect().revision).toBeGreaterThan(1000);
   const revisions: number[] = [];
   const read = async () => {
-    for (let text = ''; revisions.length < writes; ) {
+    for (let text = ''; revisions.length < writes;) {
       const { value } = await slow.read();
       text += new TextDecoder().decode(value);
       const lines = text.split('\n');

@@ -81,12 +81,7 @@ export interface RecordObservation {
 }
 
 export type Observation =
-  | FieldObservation
-  | EventObservation
-  | LogObservation
-  | SocketsObservation
-  | ChangeObservation
-  | RecordObservation;
+  FieldObservation | EventObservation | LogObservation | SocketsObservation | ChangeObservation | RecordObservation;
 
 const keyFor = (object: KubeObject | ObjectKey): ObjectKey => ('metadata' in object ? keyOf(object) : object);
 

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { skipIf } from '../lib/testing/skip.ts';
 import { exportEntries, type FileEntry, importEntries } from './archive.ts';
@@ -55,7 +55,7 @@ function treeOf(files: Record<string, string>, options?: ConstructorParameters<t
 
 const onLinux = skipIf(process.platform !== 'linux' && 'not applicable: compares with Linux');
 
-onLinux.test('gives the results and error codes of node:fs', () => {
+onLinux.test('gives the results and error codes of node:fs', async () => {
   const property = fc.property(operations, (list) => {
     const root = fs.mkdtempSync(`${tmpdir()}/file-tree-`);
     try {
@@ -66,7 +66,7 @@ onLinux.test('gives the results and error codes of node:fs', () => {
       fs.rmSync(root, { recursive: true });
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test.each(['', '/', '//', '/d/.', '/d/..', '/d/./', '/d/f/', 'd', '/missing/../d'])(
@@ -150,8 +150,8 @@ describe('the trash', () => {
 });
 
 describe('archives', () => {
-  test('reproduce any tree, in any order', () => {
-    fc.assert(
+  test('reproduce any tree, in any order', async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         const [tree, copy] = [new FileTree({ now: () => 5 }), new FileTree()];
         for (const operation of list) apply(tree, operation);

@@ -1,6 +1,6 @@
 import 'fake-indexeddb/auto';
 import { forceCloseDatabase } from 'fake-indexeddb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { FileTree } from './file-tree.ts';
 import { deleteFileTree, openFileTree, sizeOfFileTree } from './indexeddb.ts';
@@ -44,7 +44,7 @@ function check(
   property: (tree: FileTree, ...edits: [(tree: FileTree) => void, (tree: FileTree) => void]) => Promise<void>,
 ) {
   return fc.assert(
-    fc.asyncProperty(operations, operations, operations, async (...lists) => {
+    fc.property(fc.tuple(operations, operations, operations), async (lists) => {
       reset();
       const [setup, first, second] = lists.map((list) => (tree: FileTree) => {
         for (const operation of list) apply(tree, operation);

@@ -24,7 +24,7 @@ skipIf(noImage).describe('images', () => {
   /** Retries until the check succeeds, and returns its last output. */
   async function runCheck(id: string, { check, prints, within = 60 }: ImageCase): Promise<string> {
     let text = '';
-    for (const end = performance.now() + within * 1000; performance.now() < end; ) {
+    for (const end = performance.now() + within * 1000; performance.now() < end;) {
       const { state, exitCode } = await node.runtime.containerStatus(id);
       if (state === 'exited') return `${text}\nthe container ended with ${exitCode}`;
       // The container may exit meanwhile.

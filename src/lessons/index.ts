@@ -1,7 +1,6 @@
 // The lesson catalog: lists the course's lessons and imported ones, and opens one.
 
 import { defaultClusterConfig } from '../cluster/config/config.ts';
-import { groupBy } from '../lib/group-by.ts';
 import { checksOf } from './checks/evaluate.ts';
 import { keyTerms } from './course.ts';
 import { bundledCourse } from './courses/bundled.ts';
@@ -23,7 +22,6 @@ import { type ClusterPlan, planCluster } from './runner/cluster-plan.ts';
 import { runExclusive } from './runner/exclusive.ts';
 import { LessonRun, type RunHost } from './runner/run.ts';
 
-export type { Check, ChecksModule, Look, Verdict } from './check.ts';
 export { lessonIds, loadLesson } from './library.ts';
 
 const withoutMarkup = (markdown: string) => markdown.replace(/`|\*\*/g, '');
@@ -111,7 +109,7 @@ function summariesOf(course: PublishedCourse): LessonSummary[] {
   for (const lesson of listed) {
     if (isOwnId(lesson.id) && lesson.paths.length === 0) lesson.paths = paths;
   }
-  const byPart = groupBy([...listed, ...unlisted], ({ part }) => part);
+  const byPart = Map.groupBy([...listed, ...unlisted], ({ part }) => part);
   return withPrerequisites([...byPart.values()].flat());
 }
 

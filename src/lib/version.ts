@@ -1,4 +1,6 @@
-// Drydock's version. A named import keeps the rest of package.json out of the bundles. Node's own loader, which
-// Playwright uses, does not support it.
+// Drydock's version.
 
-export { version } from '../../package.json';
+import manifest from '../../package.json' with { type: 'json' };
+
+// Destructuring would keep the rest of package.json in the page's bundle.
+export const version: string = manifest.version;

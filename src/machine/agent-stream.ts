@@ -151,7 +151,7 @@ export class AgentStream {
 
   /** Sends bytes to the guest's side; resolves when they were accepted. Bytes after the end are dropped. */
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length && !this.finished; ) {
+    for (let at = 0; at < bytes.length && !this.finished;) {
       if (this.window <= 0) {
         await new Promise<void>((resolve) => {
           this.granted = resolve;

@@ -56,7 +56,7 @@ export function encodeList(items: readonly (string | Uint8Array)[]): Uint8Array 
 export function decodeList(payload: Uint8Array): string[] {
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const items: string[] = [];
-  for (let at = 0; at < payload.length; ) {
+  for (let at = 0; at < payload.length;) {
     const length = view.getUint32(at, true);
     if (at + lengthBytes + length > payload.length) throw new RangeError('list is cut short');
     items.push(decoder.decode(payload.subarray(at + lengthBytes, at + lengthBytes + length)));

@@ -37,7 +37,7 @@ export function packFrames(frames: readonly Uint8Array[]): Uint8Array<ArrayBuffe
 export function unpackFrames(batch: Uint8Array): Uint8Array[] {
   const view = new DataView(batch.buffer, batch.byteOffset, batch.byteLength);
   const frames: Uint8Array[] = [];
-  for (let at = 0; at + prefixLength <= batch.length; ) {
+  for (let at = 0; at + prefixLength <= batch.length;) {
     const length = view.getUint32(at, true);
     if (at + prefixLength + length > batch.length) break;
     frames.push(batch.slice(at + prefixLength, at + prefixLength + length));

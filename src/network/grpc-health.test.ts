@@ -9,7 +9,7 @@ import { checkHealth } from './grpc-health.ts';
 /** Runs a health check against a server with this handler. */
 async function check(handle: (stream: ServerHttp2Stream, path: string, body: Buffer) => void, service = '') {
   const server = createServer();
-  server.on('stream', async (stream, headers) => {
+  server.on('stream', async (stream: ServerHttp2Stream, headers) => {
     const parts: Buffer[] = [];
     for await (const part of stream) parts.push(part);
     handle(stream, String(headers[':path']), Buffer.concat(parts));

@@ -79,7 +79,7 @@ async function watch(cluster: Cluster, watchers: number, print: (line: string) =
     const response = await cluster.fetch(path, { signal: abort.signal });
     const reader = (response.body as ReadableStream<BufferSource>).pipeThrough(new TextDecoderStream()).getReader();
     void (async () => {
-      for (let rest = ''; ; ) {
+      for (let rest = ''; ;) {
         const { done, value } = await reader.read();
         if (done) return;
         const lines = (rest + value).split('\n');

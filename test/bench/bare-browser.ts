@@ -79,8 +79,7 @@ export async function openBareBrowser(cores?: number): Promise<BareBrowser> {
     return result;
   }
   const evaluate: BareBrowser['evaluate'] = (work, argument) => {
-    // tsx wraps functions in its __name helper.
-    const expression = `((__name) => ${work})((each) => each)(${JSON.stringify(argument)})`;
+    const expression = `(${work})(${JSON.stringify(argument)})`;
     return call('Runtime.evaluate', { expression, awaitPromise: true, returnByValue: true }).then(
       ({ result }) => result?.value,
     ) as never;

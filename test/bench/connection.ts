@@ -102,7 +102,7 @@ function head({ method = 'GET', path, token, body, type = 'application/json' }: 
 
 function unchunk(body: Buffer): Buffer {
   const parts: Buffer[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const end = body.indexOf('\r\n', at);
     const size = Number.parseInt(body.toString('latin1', at, end), 16);
     if (!size) return Buffer.concat(parts);

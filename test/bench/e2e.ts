@@ -58,7 +58,7 @@ function linuxNodesReady(page: BareBrowser, count = 2): Promise<void> {
       const response = await window.drydock.fetch('/api/v1/nodes?watch=1').catch(() => undefined);
       const reader = response?.ok ? response.body?.pipeThrough(new TextDecoderStream()).getReader() : undefined;
       if (!reader) await new Promise((resolve) => setTimeout(resolve, 25));
-      for (let rest = ''; reader && ready.size < wanted; ) {
+      for (let rest = ''; reader && ready.size < wanted;) {
         const { done, value } = await reader.read();
         if (done) break;
         const events = (rest + value).split('\n');

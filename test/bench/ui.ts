@@ -267,8 +267,6 @@ const server = await preview({ logLevel: 'error', build: { outDir }, preview: { 
 const url = server.resolvedUrls?.local[0] as string;
 const launched = await chromium.launch({ executablePath: chromiumPath, args: chromiumArgs });
 const browser = await launched.newContext({ viewport: { width: 1440, height: 900 } });
-// tsx wraps functions in its __name helper, which the page lacks.
-await browser.addInitScript('globalThis.__name = (value) => value');
 try {
   await picture(browser, url, 500);
   await picture(browser, url, 1000);

@@ -1,7 +1,7 @@
 // The shipped declarations of window.drydock. src/ui/app/automation.ts compiles only if it satisfies them.
 
-import { join } from 'node:path';
-import ts from 'typescript';
+import { basename, join } from 'node:path';
+import { API } from 'typescript/sync';
 import { expect, expectTypeOf, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import type { Cluster, Faults, NodePool, OpenOptions } from '../../src/cluster/cluster.ts';
@@ -14,10 +14,10 @@ import type * as api from '../../types/drydock.d.ts';
 test('the package ships declarations that compile alone', () => {
   expect(manifest.files).toContain(manifest.types);
   const path = join(import.meta.dirname, '../..', manifest.types);
-  const program = ts.createProgram([path], { strict: true, types: [], lib: ['lib.es2020.d.ts', 'lib.dom.d.ts'] });
-  const own = program.getSourceFiles().filter((file) => !program.isSourceFileDefaultLibrary(file));
-  expect(own).toHaveLength(1);
-  expect(ts.getPreEmitDiagnostics(program, own[0]).map(({ messageText }) => messageText)).toEqual([]);
+  using compiler = new API();
+  const program = compiler.createProgram([path], { strict: true, types: [], lib: ['lib.es2020.d.ts', 'lib.dom.d.ts'] });
+  expect(program.getSourceFileNames().filter((name) => !basename(name).startsWith('lib.'))).toHaveLength(1);
+  expect([...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)]).toEqual([]);
 });
 
 test('optional members, whose absence assignability allows, are implemented', () => {

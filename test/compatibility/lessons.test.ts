@@ -7,8 +7,8 @@ import { currentId } from '../../src/lessons/progress/former-ids.ts';
 import { readStudent, writeProgress } from '../../src/lessons/progress/progress-file.ts';
 import { requiredTasks } from '../../src/lessons/progress/revisions.ts';
 import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
-import released from './released-lessons.json';
-import renamed from './released-lessons-2.json';
+import released from './released-lessons.json' with { type: 'json' };
+import renamed from './released-lessons-2.json' with { type: 'json' };
 
 const course = await lessonCatalog.list();
 const plain = { block: (text: string) => text, inline: (text: string) => text };

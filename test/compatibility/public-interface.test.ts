@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { marked } from 'marked';
-import ts from 'typescript';
+import { API, type Symbol as Declared, SymbolFlags } from 'typescript/sync';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { manualPages } from '../../scripts/lib/manual.ts';
@@ -71,11 +71,12 @@ function documentedMembers(): string[] {
 // src/ui/app/automation.ts compiles only if it satisfies the declarations.
 test('members of window.drydock', () => {
   const file = join(root, manifest.types);
-  const program = ts.createProgram([file], { strict: true, types: [], lib: ['lib.es2020.d.ts'] });
-  const checker = program.getTypeChecker();
-  const global = checker.resolveName('drydock', undefined, ts.SymbolFlags.Variable, false);
-  const memberOf = (owner: ts.Symbol | undefined, name: string) =>
-    owner && checker.getTypeOfSymbol(owner).getNonNullableType().getProperty(name);
+  using compiler = new API();
+  const program = compiler.createProgram([file], { strict: true, types: [], lib: ['lib.es2020.d.ts'] });
+  const { checker } = program.getProject();
+  const global = checker.resolveName('drydock', SymbolFlags.Variable);
+  const memberOf = (owner: Declared | undefined, name: string) =>
+    owner && checker.getPropertyOfType(checker.getNonNullableType(checker.getTypeOfSymbol(owner)), name);
 
   const members = documentedMembers();
   expect(members).toEqual(expect.arrayContaining(['files.ready', 'cluster.faults.start']));

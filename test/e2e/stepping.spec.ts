@@ -62,7 +62,7 @@ test('each paused step shows its actor, observation, plan and reason; stepping l
 
   await panel().getByRole('checkbox', { name: 'Every step' }).check();
   const seen: string[] = [];
-  for (let quiet = 0; quiet < 150 && (await containers()) === before; ) {
+  for (let quiet = 0; quiet < 150 && (await containers()) === before;) {
     const count = await waiting();
     if (count === 0) {
       quiet++;

@@ -10,7 +10,7 @@ const seeds = 40;
 
 // The caps apply to a whole process, so the targets run in one of their own.
 test('no parser fails on the first seeds', { timeout: 600_000 }, () => {
-  const args = ['--import', 'tsx', 'test/fuzz/run.ts', `--seeds=${seeds}`];
+  const args = ['test/fuzz/run.ts', `--seeds=${seeds}`];
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
   const summaries = targetNames.map((name) => expect.stringMatching(`^${name}: [1-9]\\d* accepted, .* 0 failed$`));
   expect(stdout.trimEnd().split('\n'), stderr).toEqual(summaries);

@@ -26,12 +26,6 @@ const generatorCpuSeconds = 60;
 const maxWaitMs = 300_000;
 const checkIntervalMs = 50;
 
-/** A worker does not inherit the TypeScript loader. */
-const bootstrap = `
-  const { register } = await import(${JSON.stringify(import.meta.resolve('tsx/esm/api'))});
-  register();
-  await import(${JSON.stringify(new URL('worker.ts', import.meta.url))});`;
-
 function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
@@ -41,7 +35,7 @@ const residentMegabytes = () => process.memoryUsage.rss() / 2 ** 20;
 
 /** Adds to `results` until the worker ends, and resolves with the first seed that it did not reach. */
 function runWorker(job: Job, caps: Caps, results: Results): Promise<number> {
-  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(bootstrap)}`), {
+  const worker = new Worker(new URL('worker.ts', import.meta.url), {
     workerData: job,
     resourceLimits: { maxOldGenerationSizeMb: caps.heapMegabytes, stackSizeMb: stackMegabytes },
   });

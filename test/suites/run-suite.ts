@@ -1,6 +1,6 @@
 // Runs a suite of playwright.suites.config.ts, whose arguments Playwright would reject.
 //
-//   npx tsx test/suites/run-suite.ts NAME [ARGUMENT...]     E2E_DIST and E2E_PORT select the build and the port
+//   node test/suites/run-suite.ts NAME [ARGUMENT...]     E2E_DIST and E2E_PORT select the build and the port
 
 import { spawnSync } from 'node:child_process';
 import { bin } from '../../scripts/lib/run.mjs';

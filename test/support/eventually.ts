@@ -8,7 +8,7 @@ export async function eventually(
   seconds: number,
   intervalMs = 100,
 ): Promise<boolean> {
-  for (let remaining = seconds * 1000; remaining > 0; ) {
+  for (let remaining = seconds * 1000; remaining > 0;) {
     const began = Date.now();
     if (await test()) return true;
     await page.waitForTimeout(intervalMs);

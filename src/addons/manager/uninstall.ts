@@ -70,10 +70,10 @@ async function hasUserObjects(
     !isInstalled(addon, manifests, object) &&
     !object.metadata.ownerReferences?.length &&
     !inEveryNamespace.includes(`${object.kind} ${object.metadata.name}`);
-  for (const of of (await discoverResources(client)).resources) {
-    if (!of.namespaced || !of.verbs.includes('delete') || ['events', 'leases', 'endpoints'].includes(of.resource))
+  for (const type of (await discoverResources(client)).resources) {
+    if (!type.namespaced || !type.verbs.includes('delete') || ['events', 'leases', 'endpoints'].includes(type.resource))
       continue;
-    const list = await client.list(of, namespace, { metadataOnly: true }).catch(ignoreNotFound);
+    const list = await client.list(type, namespace, { metadataOnly: true }).catch(ignoreNotFound);
     if (list?.items.some(belongsToUser)) return true;
   }
   return false;

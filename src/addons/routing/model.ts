@@ -148,8 +148,7 @@ export interface HeaderChanges {
  * `value`. The query is kept.
  */
 export type PathRewrite =
-  | { type: 'full' | 'prefix'; value: string }
-  | { type: 'regex'; pattern: string; value: string };
+  { type: 'full' | 'prefix'; value: string } | { type: 'regex'; pattern: string; value: string };
 
 export interface Redirect {
   status: number;

@@ -2,14 +2,7 @@
 // folds.
 
 export type FoldKind =
-  | 'all'
-  | 'exists'
-  | 'existsOne'
-  | 'map'
-  | 'filter'
-  | 'transformList'
-  | 'transformMap'
-  | 'transformMapEntry';
+  'all' | 'exists' | 'existsOne' | 'map' | 'filter' | 'transformList' | 'transformMap' | 'transformMapEntry';
 
 /** `at` is the offset in the source that errors point to. */
 export type Expr =

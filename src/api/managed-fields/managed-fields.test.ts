@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Deployment } from '../generated/types.ts';
 import { applyConfiguration, FieldSet, updateManagedFields } from './index.ts';
@@ -178,7 +178,7 @@ describe('other writes', () => {
   });
 });
 
-test('field sets obey set algebra', () => {
+test('field sets obey set algebra', async () => {
   const set = fc
     .array(fc.array(fc.constantFrom('f:a', 'f:b', 'k:{"name":"x"}'), { minLength: 1, maxLength: 3 }), { maxLength: 6 })
     .map((paths) =>
@@ -187,7 +187,7 @@ test('field sets obey set algebra', () => {
         FieldSet.none,
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(set, set, (a, b) => {
       expect(FieldSet.fromJson(a.toJson()).equals(a)).toBe(true);
       expect(a.difference(b).union(a.intersection(b)).equals(a)).toBe(true);

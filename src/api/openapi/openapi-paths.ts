@@ -105,16 +105,7 @@ const wordStart = /(?:^|[^a-zA-Z0-9_]+)([a-zA-Z0-9_])/g;
 const identifier = (text: string) => text.replace(wordStart, (_, first) => first.toUpperCase());
 
 type Verb =
-  | 'read'
-  | 'list'
-  | 'create'
-  | 'replace'
-  | 'patch'
-  | 'delete'
-  | 'deletecollection'
-  | 'watch'
-  | 'watchlist'
-  | 'connect';
+  'read' | 'list' | 'create' | 'replace' | 'patch' | 'delete' | 'deletecollection' | 'watch' | 'watchlist' | 'connect';
 const actionNames: Partial<Record<Verb, string>> = { read: 'get', create: 'post', replace: 'put' };
 const operationIdVerbs: Partial<Record<Verb, string>> = { watchlist: 'watch', deletecollection: 'delete' };
 const methods: Record<Exclude<Verb, 'connect'>, string> = {

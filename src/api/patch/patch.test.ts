@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { skipIf } from '../../lib/testing/skip.ts';
@@ -91,12 +91,12 @@ test('a merge patch drops null fields of list items, and keeps null items', () =
   expect(applyMergePatch({}, { list: [{ a: null, b: 1 }, null] })).toEqual({ list: [{ b: 1 }, null] });
 });
 
-test('a created merge patch, applied, gives the target', () => {
+test('a created merge patch, applied, gives the target', async () => {
   const { object } = fc.letrec((tie) => ({
     leaf: fc.oneof(fc.integer(), fc.string(), fc.boolean(), fc.array(fc.integer(), { maxLength: 2 })),
     object: fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.oneof({ maxDepth: 3 }, tie('leaf'), tie('object'))),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(object, object, (from, to) => deepEqual(applyMergePatch(from, createMergePatch(from, to)), to)),
   );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { findType, typeNames } from '../schema/schema.ts';
 import { findField } from '../testing/find-field.ts';
@@ -143,8 +143,8 @@ test('depth is limited', () => {
   expect(() => parseDocument(`{"a":${'['.repeat(20_000)}${']'.repeat(20_000)}}`, 'json')).toThrow('exceeded max depth');
 });
 
-test('decoding any JSON ends in an object or a DecodeError, and decoding twice changes nothing', () => {
-  fc.assert(
+test('decoding any JSON ends in an object or a DecodeError, and decoding twice changes nothing', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom('Pod', 'Deployment', 'Service', 'ConfigMap'), (value, type) => {
       try {
         const once = decodeTyped(type, { metadata: value, spec: value, data: value }).object;

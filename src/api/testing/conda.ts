@@ -4,7 +4,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import maxSatisfying from 'semver/ranges/max-satisfying.js';
 import { lockFolder } from '../../lib/testing/lock-folder.ts';
 
 export type Found = { path: string; missing?: undefined } | { path?: undefined; missing: string };
@@ -43,18 +42,6 @@ export function condaProgram(name: string, packageName: string, version: string)
     if (!existsSync(path))
       make(folder, path, `${packageName}=${version}`, ...(forWindows ? ['--platform=win-64'] : []));
     return { path };
-  } catch (error) {
-    return unavailable(name, error);
-  }
-}
-
-/** Like `condaProgram`, in the newest version that conda-forge has now. */
-export function newestCondaProgram(name: string, packageName: string): Found {
-  try {
-    const args = ['search', '--json', '-c', 'conda-forge', packageName];
-    const output = execFileSync('micromamba', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 });
-    const versions: string[] = JSON.parse(output).result.pkgs.map((each: { version: string }) => each.version);
-    return condaProgram(name, packageName, maxSatisfying(versions, '*') as string);
   } catch (error) {
     return unavailable(name, error);
   }

@@ -55,7 +55,7 @@ export function derElement(bytes: Uint8Array, at: number): DerElement {
 /** The children of a SEQUENCE or SET. Throws a DerError. */
 export function derChildren(bytes: Uint8Array, { start, end }: DerElement): DerElement[] {
   const out: DerElement[] = [];
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const child = derElement(bytes, at);
     if (child.end > end) throw new DerError('malformed DER');
     out.push(child);

@@ -8,7 +8,6 @@ import { decodeTyped } from '../../api/serializer/decode.ts';
 import { newUnclassifiedError } from '../../api/status.ts';
 import { isEncrypted } from '../../etcd/bytes.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import { Entry } from './entry.ts';
@@ -32,7 +31,7 @@ export const entryOf = (stored: StoredValue, value: string) =>
 /** How `encodeForStorage` starts. */
 export const canonicalStart = /^\{"kind":"[^"]*","apiVersion":"[^"]*","metadata":\{"/;
 
-const builtIn = groupBy(resources, ({ group, plural }) => storagePrefixOf(group, plural, false));
+const builtIn = Map.groupBy(resources, ({ group, plural }) => storagePrefixOf(group, plural, false));
 
 /** Returns the value in the storage encoding. Throws unless it is a well-typed object with the key's kind and name. */
 function decode({ key, value }: StoredValue): string {

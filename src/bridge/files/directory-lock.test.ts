@@ -25,7 +25,7 @@ test('the lock is released when its holder is killed', async () => {
   const program = new URL('./directory-lock.ts', import.meta.url).href;
   const script = `const { lockDirectory } = await import(${JSON.stringify(program)});
     await lockDirectory(${JSON.stringify(directory)}); console.log('held'); setInterval(() => {}, 1000);`;
-  const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
+  const child = spawn(process.execPath, ['--input-type=module', '-e', script]);
   await once(child.stdout, 'data');
   await expect(lockDirectory(directory)).rejects.toThrow('in use');
   child.kill('SIGKILL');

@@ -17,14 +17,7 @@ import { coursePrefix } from './site/course.ts';
 type Area = 'localStorage' | 'sessionStorage' | 'indexedDB' | 'opfs' | 'caches';
 
 export type LearnerKind =
-  | 'importedLessons'
-  | 'progress'
-  | 'review'
-  | 'programs'
-  | 'examResults'
-  | 'preferences'
-  | 'shellProfile'
-  | 'class';
+  'importedLessons' | 'progress' | 'review' | 'programs' | 'examResults' | 'preferences' | 'shellProfile' | 'class';
 
 type Store = {
   area: Area;

@@ -13,9 +13,7 @@ import { runScheduler } from './scheduler.ts';
 
 /** What a program registers. Its functions are the sandbox's, which copies their arguments. */
 export type Registration =
-  | { controller: ControllerOptions }
-  | { scheduler: SchedulerOptions }
-  | { extender: ExtenderOptions };
+  { controller: ControllerOptions } | { scheduler: SchedulerOptions } | { extender: ExtenderOptions };
 
 /** Placeholders for functions that an assignment provides. */
 function onlyIn(assignment: string, prefix: string, names: string[]): Record<string, () => never> {

@@ -4,7 +4,6 @@ import { bool } from '../../command/flags.ts';
 import { containerRow } from '../../docker/commands/containers.ts';
 import { listFlags, printRows } from '../../docker/commands/format.ts';
 import { type ContainerRecord, isActive, stateOf } from '../../dockerd/api.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { ComposeCommand } from '../context.ts';
 import { isOneOff, labelOf, serviceOf } from '../labels.ts';
 import { findContainers } from '../project.ts';
@@ -51,7 +50,7 @@ export const ps: ComposeCommand = {
 const projectHeaders = { Name: 'NAME', Status: 'STATUS', ConfigFiles: 'CONFIG FILES' };
 
 function projectRow(name: string, containers: ContainerRecord[]) {
-  const byState = groupBy(containers, stateOf);
+  const byState = Map.groupBy(containers, stateOf);
   const counts = [...byState].map(([state, members]) => `${state}(${members.length})`);
   return {
     ID: name,
@@ -68,7 +67,7 @@ export const ls: ComposeCommand = {
   async action(context) {
     const all = await context.daemon.call('containers');
     const shown = context.flags.bool('all') ? all : all.filter(isActive);
-    const byProject = groupBy(shown, (container) => labelOf(container, 'project'));
+    const byProject = Map.groupBy(shown, (container) => labelOf(container, 'project'));
 
     const names = [...byProject.keys()].filter((name) => name !== '').sort();
     const rows = names.map((name) => projectRow(name, byProject.get(name)!));

@@ -43,8 +43,8 @@ export class ExpectedPods {
   constructor(client: RestClient, informers: InformerFactory) {
     this.#client = client;
     this.#informers = informers;
-    for (const of of [deployments, replicaSets, replicationControllers, statefulSets])
-      informers.of<KubernetesObject>(of);
+    for (const resource of [deployments, replicaSets, replicationControllers, statefulSets])
+      informers.of<KubernetesObject>(resource);
   }
 
   /** Rejects if the scale of a pod's controller cannot be determined. */

@@ -21,7 +21,6 @@ import {
 } from '../../client/index.ts';
 import type { PlannedWrite } from '../../env/trace-payloads/access.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { InitController } from '../shared/context.ts';
 import { hasSelector, podMembershipHandler, selectsPod } from '../shared/service-members.ts';
 import { TriggerTimes, withTriggerTime } from '../shared/trigger-times.ts';
@@ -128,7 +127,7 @@ export const initEndpointSliceController: InitController = (controllerContext) =
     context: ReconcileContext,
   ): Promise<void> {
     const labels = labelsFor(service);
-    const byPorts = groupBy(slices, (slice) => portsText(slice.ports ?? []));
+    const byPorts = Map.groupBy(slices, (slice) => portsText(slice.ports ?? []));
     const surplus = [...byPorts].filter(([ports]) => !desired.has(ports)).flatMap(([, group]) => group);
     const create: Draft<EndpointSlice>[] = [];
     const update: EndpointSlice[] = [];

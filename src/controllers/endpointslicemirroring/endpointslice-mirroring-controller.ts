@@ -17,7 +17,6 @@ import {
   services,
   WorkQueue,
 } from '../../client/index.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { type AddressType, type PortGroup, portsText } from '../endpointslice/desired-endpoints.ts';
 import { diffSlices } from '../endpointslice/slice-diff.ts';
 import { managedByLabel, serviceNameLabel, trackSlices } from '../endpointslice/slice-tracker.ts';
@@ -72,7 +71,7 @@ export const initEndpointSliceMirroringController: InitController = (controllerC
   ): Promise<void> {
     const key = keyOf(endpoints);
     const copied = metadataFor(endpoints);
-    const byPorts = groupBy(slices, (slice) => portsText(slice.ports ?? []));
+    const byPorts = Map.groupBy(slices, (slice) => portsText(slice.ports ?? []));
     const surplus = [...byPorts].filter(([ports]) => !wanted.has(ports)).flatMap(([, group]) => group);
     const create: Draft<EndpointSlice>[] = [];
     const update: EndpointSlice[] = [];

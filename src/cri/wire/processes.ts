@@ -43,8 +43,7 @@ export function serveProcess(process: Process, input: ReadableStream<Uint8Array>
 /** The client side. `input` receives the frames for the process. */
 export function remoteProcess(input: WritableStream<Uint8Array>, output: ReadableStream<Uint8Array>): Process {
   const out = input.getWriter();
-  // async, because Node.js 20 throws synchronously for a write after close
-  const send = async (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
+  const send = (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
   const stdout = pipe();
   const stderr = pipe();
   const writers = new Map([

@@ -19,7 +19,7 @@ type Warn = (message: string) => void;
 function textOf(bytes: Uint8Array): string {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const lines: string[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const number = lines.length + 1;
     const newline = bytes.indexOf(lineFeed, start);
     const end = newline === -1 ? bytes.length : newline;

@@ -54,6 +54,6 @@ test('an abandoned log is garbage-collected without an error', () => {
     await openFileDisk(${JSON.stringify(directory)}).openLog('wal').then(() => {});
     process.throwDeprecation = true;
     for (let i = 0; i < 5; i++) await setTimeout(10).then(() => gc());`;
-  const args = ['--expose-gc', '--import=tsx', '--input-type=module', '-e', script];
+  const args = ['--expose-gc', '--input-type=module', '-e', script];
   expect(() => execFileSync(process.execPath, args, { stdio: 'pipe' })).not.toThrow();
 });

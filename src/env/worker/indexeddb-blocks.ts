@@ -163,7 +163,7 @@ async function copyChunks(source: Database, target: Database): Promise<void> {
     await tx.done;
   };
   let writing = { ended: true, done: Promise.resolve() };
-  for (let next = 0; ; ) {
+  for (let next = 0; ;) {
     const range = IDBKeyRange.lowerBound(next);
     const [keys, values] = await Promise.all([
       store.getAllKeys(range, copyBatchSize),

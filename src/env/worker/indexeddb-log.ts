@@ -55,7 +55,7 @@ export class IndexedDbLog implements BackingLog {
   async read(): Promise<LogRecord[]> {
     const out: LogRecord[] = [];
     let damaged: number | undefined;
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const rows = await this.readRows(from);
       for (const { index, data: sealed } of rows.flat()) {
         const data = unseal(sealed);

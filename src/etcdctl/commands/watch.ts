@@ -107,7 +107,7 @@ const maxWatches = 100;
 async function interactive(context: Context): Promise<void> {
   const { io } = context;
   const readLine = lineReader(io);
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const line = await readLine();
     try {
       const [name, ...words] = splitWords(line);

@@ -4,7 +4,6 @@
 import type { Node, Pod } from '../../api/generated/types.ts';
 import type { ConnectionAttempt } from '../../cri/inspection.ts';
 import { dateBefore } from '../../lib/async/date-steps.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { addressesOf, dialFault, dialLoss, nodePortAt, serviceAt } from '../diagnose/network/dial.ts';
 import { lostQueries, resolverFault } from '../diagnose/network/dns.ts';
@@ -79,7 +78,7 @@ async function inbound(reader: ClusterReader, subject: Subject): Promise<Dial[]>
     addresses.has(address) || (nodeAddresses.has(address) && nodePorts.has(port));
 
   const pods = await reader.list<Pod>('Pod');
-  const byNode = groupBy(pods, ({ spec }) => spec.nodeName);
+  const byNode = Map.groupBy(pods, ({ spec }) => spec.nodeName);
   const attempts = await Promise.all([...byNode.values()].map(([pod]) => pod && reader.nodeConnections(pod)));
   const inboundAttempts = attempts.flatMap((each) => each ?? []).filter(isInbound);
   return Promise.all(inboundAttempts.map((attempt) => withCaller(reader, attempt)));

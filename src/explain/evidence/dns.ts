@@ -2,7 +2,6 @@
 
 import { type Lookup, lookupsPort } from '../../api/endpoints/failures.ts';
 import type { Pod } from '../../api/generated/types.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
 import { dnsServers, lookupFault, lostQueries, serviceNamed, unqualifiedName } from '../diagnose/network/dns.ts';
 import { closestMatch, code } from '../explanation.ts';
@@ -99,7 +98,7 @@ export const dnsEvidence: EvidenceSource = async (reader, subject) => {
   if (!lookups) return { failures: [], checked: [] };
 
   const failures: RecordedFailure[] = [];
-  for (const [address, own] of groupBy(lookups, ({ from }) => from)) {
+  for (const [address, own] of Map.groupBy(lookups, ({ from }) => from)) {
     const pod = await podAt(reader, address);
     if (!pod) continue;
     const { uid, creationTimestamp = '' } = pod.metadata;

@@ -3,7 +3,6 @@
 // reads like one of three. Each scene is pinned to the etcd revision that completes what its caption describes.
 
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { significanceOf } from '../../trace/decisions.ts';
 import { isYours, type TraceEvent } from '../../trace/event.ts';
@@ -263,7 +262,7 @@ function isScene(event: TraceEvent): boolean {
 
 /** "You created Deployment web and Service web." */
 function describeUserWrites(events: readonly TraceEvent[]): string {
-  const byVerb = [...groupBy(events, describeWriteVerb)];
+  const byVerb = [...Map.groupBy(events, describeWriteVerb)];
   const objectsOf = (writes: readonly TraceEvent[]) => [...new Set(writes.map(({ subject }) => objectOf(subject)))];
   const parts = byVerb.map(([verb, writes]) => `${verb} ${formatList(objectsOf(writes))}`);
   return `You ${formatList(parts)}.`;

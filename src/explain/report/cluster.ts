@@ -8,7 +8,6 @@ import { resources } from '../../api/resources.ts';
 import { columnsFor } from '../../api/tables/index.ts';
 import { formatTime } from '../../api/time.ts';
 import { attempt } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { version } from '../../lib/version.ts';
 import { type ClusterReader, type KubeObject, timeOfEvent } from '../cluster-reader.ts';
@@ -38,7 +37,7 @@ function kindOfNode(node: Node): string {
 
 export function describeEnvironment(nodes: readonly Node[], now: number): string {
   const versions = new Set(nodes.map(({ status }) => status?.nodeInfo?.kubeletVersion).filter(Boolean));
-  const kinds = [...groupBy(nodes, kindOfNode)].map(([kind, { length }]) => {
+  const kinds = [...Map.groupBy(nodes, kindOfNode)].map(([kind, { length }]) => {
     return `${length} ${kind.replace('(s)', length === 1 ? '' : 's')}`;
   });
   const kubernetes = versions.size > 0 ? [`Kubernetes ${[...versions].join(' and ')}`] : [];
@@ -48,7 +47,7 @@ export function describeEnvironment(nodes: readonly Node[], now: number): string
 /** The Events of the related objects, and the warnings of those that they own, whose names start with theirs. */
 export async function eventParts(reader: ClusterReader, related: readonly Related[]): Promise<Part[]> {
   const parts: Part[] = [];
-  for (const [namespace, here] of groupBy(related, ({ object }) => object.metadata.namespace ?? 'default')) {
+  for (const [namespace, here] of Map.groupBy(related, ({ object }) => object.metadata.namespace ?? 'default')) {
     const isRelevant = ({ type, reason = '', involvedObject: { kind, name = '', uid } }: CoreV1Event) =>
       here.some(({ object: { kind: ownKind, metadata }, rank }) => {
         const isAboutIt = kind === ownKind && name === metadata.name && (kind !== 'Pod' || uid === metadata.uid);

@@ -1,7 +1,6 @@
 // The objects and containers that a request passed, and what each container logged meanwhile.
 
 import type { Pod } from '../../api/generated/types.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';
 import type { ContainerView } from '../diagnose/containers/view.ts';
 import { peersOf } from '../diagnose/network/dial.ts';
@@ -47,7 +46,7 @@ async function read(views: readonly ContainerView[], role: PathContainer['role']
 
 /** Of the replicas of a container, those that logged, or else the first. */
 function withoutSilentReplicas(containers: readonly PathContainer[]): PathContainer[] {
-  const replicas = groupBy(containers, ({ view: { key, spec } }) => `${key.namespace} ${spec.name} ${spec.image}`);
+  const replicas = Map.groupBy(containers, ({ view: { key, spec } }) => `${key.namespace} ${spec.name} ${spec.image}`);
   return [...replicas.values()].flatMap((group) => {
     const logging = group.filter(({ lines }) => lines.length > 0);
     return logging.length > 0 ? logging.slice(0, maxShownReplicas) : group.slice(0, 1);

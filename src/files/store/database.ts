@@ -3,7 +3,6 @@
 import { type DBSchema, type IDBPTransaction, unwrap } from 'idb';
 import { Connection, isConnectionClosedError } from '../../env/indexeddb-connection.ts';
 import { concat } from '../../lib/encoding/bytes.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { sharedLength } from '../append.ts';
 import { type Change, type Inode, InodeTable } from '../inode-table.ts';
 import type { TrashItem } from '../trash.ts';
@@ -104,7 +103,7 @@ export async function readTable(transaction: Transaction, contents: Map<number, 
   const readsWholeStore = missing.size > contents.size;
   const reads = readsWholeStore ? [store.getAll()] : [...missing].map((ino) => store.getAll(chunksOf(ino)));
   const records = await Promise.all(reads);
-  const chunks = groupBy(records.flat(), ({ ino }) => ino);
+  const chunks = Map.groupBy(records.flat(), ({ ino }) => ino);
   const table = new InodeTable();
   for (const { path, type, mode, mtime, ino, version } of entries) {
     const parts = (chunks.get(ino) ?? []).map(({ bytes }) => bytes);

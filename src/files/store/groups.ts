@@ -1,6 +1,5 @@
 // Splits edits into groups that can be stored independently, for when they do not all fit.
 
-import { groupBy } from '../../lib/group-by.ts';
 import { sharedLength } from '../append.ts';
 import { dirname } from '../path.ts';
 import type { Edit } from './merge.ts';
@@ -47,7 +46,7 @@ export function groupEdits(edits: readonly Edit[]): Edit[][] {
 
   const writing = new Set(edits.filter(hasNewContent).map((edit) => leaderOf(inoOf(edit))));
   const remaining = new Set(edits.filter((edit) => edit.after).map((edit) => leaderOf(inoOf(edit))));
-  const groups = groupBy(edits, (edit) => {
+  const groups = Map.groupBy(edits, (edit) => {
     const leader = leaderOf(inoOf(edit));
     if (writing.has(leader)) return String(leader);
     return remaining.has(leader) ? 'metadata' : 'deletions';

@@ -1,6 +1,6 @@
 // Random file operations over few names, so that they often collide.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FileError } from '../file-system.ts';
 import type { FileTree } from '../file-tree.ts';
 

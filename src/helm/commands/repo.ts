@@ -6,7 +6,6 @@ import { asJson } from '../../kubectl/object.ts';
 import { deadline } from '../../kubectl/resource/watching.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { loadArchive } from '../chart/load.ts';
 import { chartId } from '../chart/metadata.ts';
 import { type Context, type HelmCommand, readFile, writeFile } from '../context.ts';
@@ -144,7 +143,7 @@ const index: HelmCommand = {
     const distinct = [...new Map(charts.map((each) => [chartId(each), each])).values()];
     const anyVersion = '>=0.0.0-0';
     const newestFirst = matchingVersions(distinct, anyVersion);
-    const entries = Object.fromEntries(groupBy(newestFirst, ({ name }) => name));
+    const entries = Object.fromEntries(Map.groupBy(newestFirst, ({ name }) => name));
     const content = asJson({ apiVersion: 'v1', entries, generated: timestamp(io) });
     await writeFile(io, `${directory}/index.yaml`, flags.bool('json') ? JSON.stringify(content) : toYaml(content), {
       parents: false,

@@ -4,7 +4,6 @@ import { array, bool, strings, text } from '../../command/flags.ts';
 import { cleanPath } from '../../files/path.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { matchesGlob } from '../../lib/glob.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { crdsOf } from '../chart/load.ts';
 import { selectSubcharts } from '../chart/values.ts';
 import { type HelmCommand, writeFile } from '../context.ts';
@@ -64,7 +63,7 @@ export const template: HelmCommand = {
     }
 
     const subdirectory = flags.bool('release-name') ? name : '';
-    for (const [path, group] of groupBy(shown, (each) => each.path)) {
+    for (const [path, group] of Map.groupBy(shown, (each) => each.path)) {
       const file = cleanPath(`${flags.string('output-dir')}/${subdirectory}/${path}`);
       await writeFile(io, file, joinDocuments(group));
       io.stdout(`wrote ${file}\n`);

@@ -21,15 +21,7 @@ export interface CommandContext {
 
 /** What completion of an argument offers. */
 export type ArgumentKind =
-  | 'resource'
-  | 'type'
-  | 'name:pods'
-  | 'name:nodes'
-  | 'file'
-  | 'none'
-  | 'pod-or-type'
-  | 'context'
-  | 'workload';
+  'resource' | 'type' | 'name:pods' | 'name:nodes' | 'file' | 'none' | 'pod-or-type' | 'context' | 'workload';
 
 export interface Command extends CommandNode {
   commands?: Command[];

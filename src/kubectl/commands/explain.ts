@@ -12,7 +12,7 @@ const descriptionWidth = 76;
 const maxEnumValues = 4;
 
 /** The type as explain shows it: <string>, <[]Container>, <map[string]string>. */
-export function typeText(node: SchemaNode): string {
+function typeText(node: SchemaNode): string {
   const { schema, typeName } = node;
   if (schema.type === 'array') return `[]${elementTypeText(node.items())}`;
   if (node.values() !== undefined) return `map[string]${elementTypeText(node.values())}`;

@@ -7,7 +7,7 @@ import { toYaml } from '../../lib/encoding/yaml.ts';
 import type { Command } from '../cli/command.ts';
 import type { KubectlIo } from '../io.ts';
 
-export const clientVersion = {
+const clientVersion = {
   major: '1',
   minor: '36',
   gitVersion: 'v1.36.0',

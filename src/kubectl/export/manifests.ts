@@ -19,7 +19,7 @@ export interface ExportedManifests {
   needs: string[];
 }
 
-export const fileName = 'cluster.yaml';
+const fileName = 'cluster.yaml';
 const apply = `kubectl apply -f ${fileName}`;
 /** kubectl resolves all kinds before it creates any object, so custom resources need a second pass. */
 const applyTwice = `${apply} || kubectl wait --for=condition=Established crd --all && ${apply}`;

@@ -5,7 +5,6 @@ import { slowStartClock } from '../../api/helpers/slow-start-clock.ts';
 import { collectionPath } from '../../api/paths.ts';
 import { labelSelectorAsSelector, selectorMatches } from '../../api/selection/labels.ts';
 import type { Clock } from '../../env/clock.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { Kube } from '../kube.ts';
 import { at, type KubeObject } from '../object.ts';
 
@@ -29,7 +28,7 @@ export function clockAwaiting(kube: Kube, awaited: () => readonly KubeObject[]):
     kube.io.clock,
     async (signal) => {
       const found: Pod[] = [];
-      for (const [namespace, objects] of groupBy(awaited(), ({ metadata }) => metadata.namespace)) {
+      for (const [namespace, objects] of Map.groupBy(awaited(), ({ metadata }) => metadata.namespace)) {
         if (!namespace) continue;
         const { items } = await kube.client.json<{ items: Pod[] }>(collectionPath(podResource, namespace), { signal });
         found.push(...items.filter((pod) => objects.some((object) => isPodOf(pod, object))));

@@ -4,7 +4,6 @@
 
 import type { LinuxContainerResources } from '../../cri/runtime.ts';
 import { expositionType, formatFamily, type Labels, type Sample } from '../../lib/exposition.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { linuxResources } from '../containers/resources.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import type { MeasuredContainer, NodeStats, StatsProvider } from '../stats/provider.ts';
@@ -109,7 +108,10 @@ async function kubeletMetrics({ runtime, nodeName }: ServerParts): Promise<strin
     family(
       'kubelet_running_containers',
       'Containers by state.',
-      [...groupBy(containers, ({ state }) => state)].map(([state, all]) => [{ container_state: state }, all.length]),
+      [...Map.groupBy(containers, ({ state }) => state)].map(([state, all]) => [
+        { container_state: state },
+        all.length,
+      ]),
     ),
     family('kubelet_running_pods', 'Pods with a running sandbox.', [
       [{}, sandboxes.filter(({ state }) => state === 'ready').length],

@@ -2,7 +2,6 @@
 
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import { since } from '../../lib/async/date-steps.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel } from '../pods/runtime-pod.ts';
 import type { ServerParts } from '../server/parts.ts';
 import { playedUsage } from './played-usage.ts';
@@ -60,7 +59,7 @@ export class StatsProvider {
     const last = this.#played;
     const next = { at: this.#parts.clock.now(), containers: new Map<string, number>(), node: last.node };
     this.#played = next;
-    const siblings = groupBy(containers, ({ podUid }) => podUid);
+    const siblings = Map.groupBy(containers, ({ podUid }) => podUid);
     return containers.map((container) => {
       const pod = this.#parts.pod(container.namespace, container.pod);
       const { cpuNanoCores, memoryBytes } = playedUsage(pod, siblings.get(container.podUid)?.length ?? 1);

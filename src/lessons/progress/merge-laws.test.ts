@@ -1,6 +1,6 @@
 // The laws in combine-progress.ts, over generated histories of three computers that run any release and revision.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { allAnswers, combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
 import { type Answer, type Progress, readProgress } from '../../cluster/storage/learner/progress-record.ts';

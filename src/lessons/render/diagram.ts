@@ -31,7 +31,7 @@ const anyDrawing = {
 };
 
 const sanitize = (source: string, config: typeof plainShapes | typeof anyDrawing) =>
-  DOMPurify.sanitize(source, { ...config, RETURN_DOM_FRAGMENT: true }).querySelector('svg');
+  DOMPurify.sanitize(source, { ...config, RETURN_DOM_FRAGMENT: true })?.querySelector('svg');
 
 const serialize = (element: Element) => new XMLSerializer().serializeToString(element);
 

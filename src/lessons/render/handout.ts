@@ -80,6 +80,7 @@ export function renderHandout(name: string, text: string, files: HandoutFiles): 
     .replace(headingTag, (_, slash, level) => `<${slash}h${Math.min(Number(level) + 1, 4)}`)
     .replace(taskCheckbox, (_, checked) => (checked ? '☑' : '☐'));
   const fragment = DOMPurify.sanitize(html, { ...allowedInHandouts, RETURN_DOM_FRAGMENT: true });
+  if (!fragment) return '';
   // A block without a language, or with prompts, often shows output.
   for (const code of fragment.querySelectorAll('pre > code'))
     if (shellClass.test(code.className) && !promptLine.test(code.textContent ?? '')) addRunButtons(code, false);

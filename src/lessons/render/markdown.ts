@@ -102,6 +102,7 @@ function sanitize(html: string, { diagrams = [], killercoda }: Context): string 
     ...(killercoda ? allowedInScenarios : allowed),
     RETURN_DOM_FRAGMENT: true,
   });
+  if (!fragment) return '';
   if (killercoda) addCodeActions(fragment);
   else
     for (const code of fragment.querySelectorAll('pre > code'))

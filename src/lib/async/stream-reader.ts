@@ -13,7 +13,7 @@ export class StreamReader {
   /** Exactly `size` bytes in a new buffer; undefined if the stream ends first. */
   async take(size: number): Promise<Uint8Array<ArrayBuffer> | undefined> {
     const out = new Uint8Array(size);
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       if (this.#rest.length === 0 && !(await this.#fill())) return undefined;
       const part = this.#rest.subarray(0, size - at);
       out.set(part, at);

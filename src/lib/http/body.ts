@@ -132,7 +132,7 @@ export function onResponseEnd(
 export async function bufferBody(stream: ByteStream, limit: number): Promise<Body> {
   const reader = stream.getReader();
   const chunks: Uint8Array[] = [];
-  for (let size = 0; size <= limit; ) {
+  for (let size = 0; size <= limit;) {
     const { done, value } = await reader.read();
     if (done) return concat(chunks);
     chunks.push(value);

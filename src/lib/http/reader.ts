@@ -105,7 +105,7 @@ function trimBlanks(text: string): string {
 /** Header or trailer fields. Names are not validated. */
 export async function readFields(reader: ByteReader, limit = headerLimit): Promise<[string, string][]> {
   const fields: [string, string][] = [];
-  for (let size = 0; ; ) {
+  for (let size = 0; ;) {
     const line = await reader.line();
     if (line === '') return fields;
     size += line.length;

@@ -55,7 +55,7 @@ export function encodeMessages(messages: readonly LinkMessage[]): Bytes {
 export function decodeMessages(buffer: ArrayBuffer): LinkMessage[] {
   const view = new DataView(buffer);
   const messages: LinkMessage[] = [];
-  for (let at = 0; at < buffer.byteLength; ) {
+  for (let at = 0; at < buffer.byteLength;) {
     const head = view.getUint32(at);
     const size = view.getUint32(at + 4);
     const { carrier, ...message } = JSON.parse(decoder.decode(new Uint8Array(buffer, at + prefixBytes, head)));

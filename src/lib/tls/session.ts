@@ -137,7 +137,7 @@ export class Session {
   }
 
   write(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const part = bytes.subarray(at, at + recordSize);
       bytesAt(plaintext).set(part);
       at += this.#check(this.#call('write', plaintext, part.length));

@@ -90,7 +90,7 @@ function fillerFrom(file: Uint8Array<ArrayBuffer>): (into?: Uint8Array) => Promi
       if (rest.length > 0 || !(await reader.read()).done) throw new Error('the saved machine is longer than it says');
       return rest;
     }
-    for (let at = 0; at < into.length; ) {
+    for (let at = 0; at < into.length;) {
       if (rest.length === 0) {
         const { done, value } = await reader.read();
         if (done) throw new Error('the saved machine is cut short');

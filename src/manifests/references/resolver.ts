@@ -1,7 +1,6 @@
 // Resolves references against a snapshot of the files and the cluster.
 
 import { type Selector, selectorMatches } from '../../api/selection/labels.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { ManifestFile } from '../manifest.ts';
 import type { KubeObject } from '../object.ts';
@@ -35,7 +34,7 @@ const labelIndexes = new WeakMap<Entry[], Map<string, Map<string | undefined, En
 
 /** Entries that can have several values for the label are listed under undefined. */
 function groupByLabel(entries: Entry[], key: string): Map<string | undefined, Entry[]> {
-  return groupBy(entries, ({ labels, addedLabels }) => {
+  return Map.groupBy(entries, ({ labels, addedLabels }) => {
     if (labels.length > 1 || addedLabels?.test(key)) return undefined;
     return labels[0]?.[key] ?? '';
   });
@@ -67,7 +66,7 @@ export class Resolver {
     this.#entries = entries;
     this.#cluster = cluster;
     const declared = files.flatMap((file) => entries.of(file));
-    this.#inFiles = groupBy([...declared, ...entries.generated], ({ kind }) => kind);
+    this.#inFiles = Map.groupBy([...declared, ...entries.generated], ({ kind }) => kind);
   }
 
   usagesIn(file: ManifestFile): Usage[] {

@@ -9,8 +9,7 @@ import type { CycleState, Diagnosis, Handle, Status } from '../framework/types.t
 import { imagePlacementName, type Placement } from './image-placement.ts';
 
 export type Decision =
-  | { nodeName: string; evaluated: number; scored: Scored; rejected: Diagnosis['rejected'] }
-  | { diagnosis: Diagnosis };
+  { nodeName: string; evaluated: number; scored: Scored; rejected: Diagnosis['rejected'] } | { diagnosis: Diagnosis };
 
 /** The feasible nodes, and why the others were rejected. */
 export interface Found {

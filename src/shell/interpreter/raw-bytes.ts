@@ -50,7 +50,7 @@ export function decodeValue(bytes: Uint8Array): string {
   if (!text.includes('\ufffd')) return text;
   let result = '';
   const codes: number[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = sequenceLength(bytes, at);
     let code = size === 0 ? rawOffset + bytes[at]! : bytes[at]! & (0xff >> size);
     for (let i = 1; i < size; i++) code = (code << 6) | (bytes[at + i]! & 0x3f);

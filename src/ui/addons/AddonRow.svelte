@@ -61,7 +61,7 @@
       <button type="button" class="link text-link" onclick={open}>Open its web interface</button>
     {/if}
     {#if message}
-      <p class="message" class:error={status === 'Failed'}>
+      <p class={['message', { error: status === 'Failed' }]}>
         {message}
         {#if blocker}<button type="button" class="link text-link" onclick={inspect}>Inspect</button>{/if}
       </p>

@@ -68,7 +68,7 @@
 
 <svelte:document onpointermove={ticker.wake} onpointerdowncapture={ticker.wake} onkeydowncapture={ticker.wake} />
 
-<div class="page" class:narrow={layout.narrow}>
+<div class={['page', { narrow: layout.narrow }]}>
   {#snippet clusterNotice(inBar: boolean)}
     {#if currentSandbox.isolated && !isDockerCluster && !isReplay}
       {#await import('../sandboxes/ReturnBanner.svelte') then { default: ReturnBanner }}<ReturnBanner {inBar} />{/await}

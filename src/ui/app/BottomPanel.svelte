@@ -36,11 +36,10 @@
 </script>
 
 <TabScope>
-  <div class="panel" class:gutter={!hasTabs && !layout.narrow && layout.tab !== 'terminal'}>
+  <div class={['panel', { gutter: !hasTabs && !layout.narrow && layout.tab !== 'terminal' }]}>
     {#if hasTabs}
       <div
-        class="tabs sized"
-        class:shared={layout.tab === 'terminal'}
+        class={['tabs sized', { shared: layout.tab === 'terminal' }]}
         role="tablist"
         aria-label="Bottom panel"
         tabindex="-1"
@@ -68,17 +67,17 @@
         {/each}
       </div>
     {/if}
-    <div id="bench-terminal" role="tabpanel" aria-label="Terminal" class:hidden={layout.tab !== 'terminal'}>
+    <div id="bench-terminal" role="tabpanel" aria-label="Terminal" class={{ hidden: layout.tab !== 'terminal' }}>
       {#await import('../terminal/Terminals.svelte') then { default: Terminals }}<Terminals />{/await}
     </div>
-    <div id="bench-timeline" role="tabpanel" aria-label="Timeline" class:hidden={layout.tab !== 'timeline'}>
+    <div id="bench-timeline" role="tabpanel" aria-label="Timeline" class={{ hidden: layout.tab !== 'timeline' }}>
       {#if examMode.on}
         <p class="text-muted" style:margin="12px">{historyIsOff}</p>
       {:else if layout.tab === 'timeline'}
         {#await import('../timeline/Timeline.svelte') then { default: Timeline }}<Timeline />{/await}
       {/if}
     </div>
-    <div id="bench-preview" role="tabpanel" aria-label="Preview" class:hidden={layout.tab !== 'preview'}>
+    <div id="bench-preview" role="tabpanel" aria-label="Preview" class={{ hidden: layout.tab !== 'preview' }}>
       {#if hasPreview}{#await import('../preview/Preview.svelte') then { default: Preview }}<Preview />{/await}{/if}
     </div>
   </div>

@@ -78,7 +78,7 @@
 {/if}
 
 {#if files.storageFailed}
-  {@const [first, ...others] = files.unsaved}
+  {const [first, ...others] = $derived(files.unsaved)}
   <div class="sized banner waiting" role="alert">
     <Icon name="warning" />
     {#if first}

@@ -32,11 +32,13 @@
   }
 </script>
 
+<!-- svelte-ignore a11y_no_static_element_interactions (the handlers only observe the events of its controls) -->
 <svelte:element
   this={id === 'inspector' ? 'aside' : 'section'}
-  class="pane"
-  class:has-button={hasButton}
-  class:past={connection.past !== undefined && (id === 'picture' || id === 'inspector')}
+  class={[
+    'pane',
+    { 'has-button': hasButton, past: connection.past !== undefined && (id === 'picture' || id === 'inspector') },
+  ]}
   data-pane={id}
   inert={!visible}
   style:grid-area={area}
@@ -47,10 +49,7 @@
   {#if hasButton}
     <button
       type="button"
-      class="icon-btn maximise sized"
-      class:on-terminal={name === 'terminal'}
-      class:maximised
-      class:always={layout.allControls}
+      class={['icon-btn maximise sized', { 'on-terminal': name === 'terminal', maximised, always: layout.allControls }]}
       aria-label={action}
       title={action}
       onclick={() => (layout.maximised = maximised ? undefined : id)}

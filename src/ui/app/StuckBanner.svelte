@@ -62,7 +62,7 @@
       {#if stuck.key}
         <button type="button" class="btn" onclick={show}>Show</button>
       {:else if stuck.why.fix?.start}
-        {@const process = stuck.why.fix.start}
+        {const process = $derived(stuck.why.fix.start)}
         <button
           type="button"
           class="btn"

@@ -20,10 +20,8 @@
 </script>
 
 <section
-  class="banner line sized"
+  class={['banner line sized', { warns, wraps }]}
   aria-label={label}
-  class:warns
-  class:wraps
   role={warns ? 'status' : undefined}
   aria-live={isSilent ? 'off' : undefined}
 >

@@ -28,9 +28,7 @@
 </script>
 
 <dialog
-  class="sized"
-  class:full={variant === 'page'}
-  class:window={variant === 'window'}
+  class={['sized', { full: variant === 'page', window: variant === 'window' }]}
   style:width={variant === 'window' ? 'auto' : `${width}px`}
   aria-label={title}
   {onclose}

@@ -125,9 +125,7 @@
   </button>
   {#if open}
     <div
-      class="list {align}"
-      class:up
-      class:context
+      class={['list', align, { up, context }]}
       style:--x="{context?.x ?? 0}px"
       style:--y="{context?.y ?? 0}px"
       style:--room="{room}px"
@@ -143,7 +141,7 @@
           role={roleOf(item)}
           aria-checked={item.checked}
           disabled={item.disabled}
-          class:checked={item.checked}
+          class={{ checked: item.checked }}
           onclick={() => {
             close(true);
             item.action();

@@ -71,8 +71,7 @@
 <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
 <!-- biome-ignore lint/a11y/useSemanticElements: a separator that can be moved is no hr -->
 <div
-  class="splitter {axis}"
-  class:dragging
+  class={['splitter', axis, { dragging }]}
   role="separator"
   aria-orientation={axis === 'x' ? 'vertical' : 'horizontal'}
   aria-label={label}

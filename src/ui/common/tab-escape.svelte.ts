@@ -10,7 +10,9 @@ export class TabEscape {
     if (event.key === 'Tab' && this.from && pane) event.stopImmediatePropagation();
     if (event.key === 'Shift') return;
     // Escape closes an open editor widget, or leaves a Vim mode, instead.
-    const open = document.querySelector('.suggest-widget.visible, .find-widget.visible, .vim-uses-escape:focus-within');
+    const open = document.querySelector(
+      '.suggest-widget.visible, .find-widget.visible, [data-vim-uses-escape]:focus-within',
+    );
     const leaves = event.key === 'Escape' && pane && !open;
     if (leaves) this.from = pane.matches('.xterm') ? 'terminal' : 'editor';
     else this.from = undefined;

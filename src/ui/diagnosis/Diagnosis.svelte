@@ -47,7 +47,7 @@
     </p>
     {#if why.fix && !connection.past}<SuggestedFix fix={why.fix} />{/if}
     {#if why.about && (why.about.name !== name || why.about.kind !== kind)}
-      {@const about = why.about}
+      {const about = $derived(why.about)}
       <button
         type="button"
         class="link-btn"

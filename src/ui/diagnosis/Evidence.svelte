@@ -16,7 +16,7 @@
     <h3>Evidence</h3>
     <ul>
       {#each observations as observation, i (i)}
-        {@const { title, lines } = describeObservation(observation, now)}
+        {const { title, lines } = $derived(describeObservation(observation, now))}
         <li>
           {#if observation.type === 'record'}<GlossaryProse
               text={title}

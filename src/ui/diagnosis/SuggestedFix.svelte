@@ -20,7 +20,7 @@
 
 <p class="fix"><strong>Next:</strong> <GlossaryProse text={fix.text} /></p>
 {#if fix.start}
-  {@const process = fix.start}
+  {const process = $derived(fix.start)}
   <button
     type="button"
     class="btn"
@@ -31,14 +31,14 @@
   </button>
 {/if}
 {#if fix.command}
-  {@const command = fix.command}
+  {const command = $derived(fix.command)}
   <div class="command hstack">
     <code translate="no" class="fill-width">{command}</code>
     <button type="button" class="btn" disabled={connection.readOnly} onclick={() => run(command)}>Run</button>
   </div>
   {#if output?.command === command}<pre
       translate="no"
-      class:failed={output.failed}
+      class={{ failed: output.failed }}
       role="status">{output.text}</pre>{/if}
 {/if}
 

@@ -15,14 +15,14 @@ test("the Why? tab shows an object's report, and copies or downloads the same te
   await opener.click();
 
   const dialog = screen.getByRole('dialog', { name: 'Report on Service shop' });
-  await expect.element(dialog.getByRole('status'), { timeout: 20_000 }).toHaveTextContent('characters of Markdown');
+  await expect.element(dialog.getByRole('status'), { timeout: 20_000 }).toMatchTextContent('characters of Markdown');
   const { value } = dialog.getByRole('textbox', { name: 'Report' }).element() as HTMLTextAreaElement;
   expect(value).toContain('$ kubectl get service/shop -n default -o yaml');
   expect(value).toContain('<b>password=[redacted 1]');
 
   const writeText = vi.spyOn(navigator.clipboard, 'writeText').mockResolvedValueOnce();
   await dialog.getByRole('button', { name: 'Copy' }).click();
-  await expect.element(dialog.getByRole('status')).toHaveTextContent('Copied.');
+  await expect.element(dialog.getByRole('status')).toMatchTextContent('Copied.');
   expect(writeText).toHaveBeenCalledWith(value);
 
   const click = vi.spyOn(HTMLAnchorElement.prototype, 'click').mockReturnValueOnce();

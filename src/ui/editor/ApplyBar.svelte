@@ -30,8 +30,7 @@
 <footer class="sized hstack">
   <button
     type="button"
-    class="btn primary apply"
-    class:invite={invite && canApply}
+    class={['btn primary apply', { invite: invite && canApply }]}
     {disabled}
     onclick={() => onapply()}
   >

@@ -39,7 +39,7 @@
 </script>
 
 {#if shown}
-  <div class="answer sized" class:bad={!outcome.ok} class:stale={outcome.ok && !canFix} role="status" aria-live="off">
+  <div class={['answer sized', { bad: !outcome.ok, stale: outcome.ok && !canFix }]} role="status" aria-live="off">
     <div class="lines scroll fill-width">
       {#if outcome.command}<p>Ran <code translate="no">{outcome.command}</code></p>{/if}
       {#each outcome.done as line, i (i)}<p class="mono done" translate="no">

@@ -222,8 +222,7 @@
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <!-- biome-ignore lint/a11y/noStaticElementInteractions: only handles events that bubble from the editor -->
   <div
-    class="text fill-height"
-    class:hidden={isRendered}
+    class={['text fill-height', { hidden: isRendered }]}
     inert={session?.loading}
     onkeydown={editor ? undefined : onKey}
     onpointerenter={markInteracted}
@@ -260,7 +259,7 @@
         oninput={(event) => onTextareaInput(file.name, event.currentTarget.value)}></textarea>
     {/if}
     <!-- Monaco keeps its hovers, suggestions and other overflow widgets inside this element. -->
-    <div class="monaco" translate="no" class:hidden={!editor || shownText === undefined} bind:this={box}></div>
+    <div class={['monaco', { hidden: !editor || shownText === undefined }]} translate="no" bind:this={box}></div>
   </div>
   {#if mayRender}
     {#await import('./live/preview/Preview.svelte') then { default: Preview }}<Preview />{/await}

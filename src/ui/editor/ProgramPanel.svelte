@@ -65,11 +65,11 @@
       {tests.running ? 'Cancel' : 'Test'}
     </button>
   {/if}
-  <button type="button" class="btn" class:primary={!tests} disabled={!lists.serving || !programs} onclick={run}>
+  <button type="button" class={['btn', { primary: !tests }]} disabled={!lists.serving || !programs} onclick={run}>
     {alive ? 'Run again' : 'Run'}
   </button>
   <button type="button" class="btn" disabled={!alive} onclick={() => programs?.stop(name)}>Stop</button>
-  <p class="text-muted" class:bad role="status">{statusText}</p>
+  <p class={['text-muted', { bad }]} role="status">{statusText}</p>
 </footer>
 
 <style>

@@ -11,7 +11,6 @@
   import { rackImpact, routerImpacts } from '../../explain/diagnose/network-fault-impact.ts';
   import { formatDuration, formatList } from '../../explain/explanation.ts';
   import { dateAfter } from '../../lib/async/date-steps.ts';
-  import { groupBy } from '../../lib/group-by.ts';
   import { announce } from '../common/announce.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
@@ -135,7 +134,7 @@
 
   /** Stopped replicas of a component share a row if they have the same impact. */
   function processRows(faulty: FaultyProcess[]): Row[] {
-    const groups = groupBy(faulty, (each) => {
+    const groups = Map.groupBy(faulty, (each) => {
       const isStoppedReplica = each.how === 'off' && each.role !== 'node';
       return isStoppedReplica ? each.role + impactOf(each).sentence : each.name + each.how;
     });
@@ -182,9 +181,9 @@
   });
 </script>
 
-<ul class="sized" class:compact={isLow.current && !isExpanded} hidden={rows.length === 0} aria-label="Active faults">
+<ul class={['sized', { compact: isLow.current && !isExpanded }]} hidden={rows.length === 0} aria-label="Active faults">
   {#each shown as { title, sentence, next, buttons }, i (title)}
-    {@const left = next ? next.at - clock.timeNow : 0}
+    {const left = $derived(next ? next.at - clock.timeNow : 0)}
     <li class="hstack">
       <Icon name="warning" size={14} />
       <p>

@@ -50,9 +50,9 @@
   {/if}
   <ul>
     {#each cards as card, i (card.title)}
-      {@const target = card.target(features)}
-      {@const revert = card.undo(features)}
-      <li class="vstack" class:played={revert}>
+      {const target = $derived(card.target(features))}
+      {const revert = $derived(card.undo(features))}
+      <li class={['vstack', { played: revert }]}>
         <h3 class="hstack"><Icon name={card.icon} size={15} />{card.title}</h3>
         <p class="text-secondary" id="{id}-{i}"><NamedText text={card.watch} /></p>
         {#if revert}

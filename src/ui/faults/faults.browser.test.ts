@@ -54,9 +54,9 @@ test('stopped replicas with the same impact share a banner', async () => {
   const banners = screen.getByRole('list', { name: 'Active faults' }).getByRole('listitem');
   for (const name of ['kube-controller-manager-1', 'kube-controller-manager-2']) await cluster.faults.kill(name);
   workspace.faults.read();
-  await expect.element(banners).toHaveTextContent('manager-1 and manager-2 are stopped.');
+  await expect.element(banners).toMatchTextContent('manager-1 and manager-2 are stopped.');
   await banners.getByRole('button', { name: 'Start manager-2' }).click();
-  await expect.element(banners).toHaveTextContent('manager-1 is stopped.');
+  await expect.element(banners).toMatchTextContent('manager-1 is stopped.');
 });
 
 test('a bad image is deployed with kubectl', async () => {

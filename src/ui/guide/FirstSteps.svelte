@@ -93,8 +93,7 @@
       {#if step === 'preview'}
         <button
           type="button"
-          class="btn"
-          class:primary={!replaying && !stepping.conductor.paused}
+          class={['btn', { primary: !replaying && !stepping.conductor.paused }]}
           onclick={openPreview}
         >
           Open the page

@@ -39,7 +39,7 @@
       <h4 class="text-muted">{area}</h4>
       <ul>
         {#each rows as { kind, group, actedOn, text } (kind + group)}
-          <li class:missing={!actedOn}><b translate="no">{kind}</b> <span>{text}</span></li>
+          <li class={{ missing: !actedOn }}><b translate="no">{kind}</b> <span>{text}</span></li>
         {/each}
       </ul>
     {/each}

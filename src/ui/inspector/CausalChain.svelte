@@ -20,7 +20,7 @@
   {#each chain as row, i (row.event.seq)}
     <li>
       <button type="button" onclick={() => open(row.event)} title="Open in the timeline">
-        <span class="what" class:you={isYours(row.event)}><NamedText text={row.text} /></span>
+        <span class={['what', { you: isYours(row.event) }]}><NamedText text={row.text} /></span>
         <span class="when">{i === 0 ? '' : `+${formatElapsed(row.event.time - chain[0]!.event.time)}`}</span>
       </button>
     </li>

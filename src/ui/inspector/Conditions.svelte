@@ -15,8 +15,8 @@
   <h3>Conditions</h3>
   <ul>
     {#each conditions as condition (condition.type)}
-      {@const open = opened === condition.type}
-      <li class:good={isHealthy(condition)}>
+      {const open = $derived(opened === condition.type)}
+      <li class={{ good: isHealthy(condition) }}>
         {#if why}
           <WhyButton
             about="condition {condition.type}"

@@ -32,7 +32,7 @@
   });
 </script>
 
-{#if output}<pre class="mono" translate="no" class:bad={!output.ok}>{output.text}</pre>{:else}<p class="text-muted">
+{#if output}<pre class={['mono', { bad: !output.ok }]} translate="no">{output.text}</pre>{:else}<p class="text-muted">
     Loading…
   </p>{/if}
 

@@ -38,8 +38,8 @@
 
 <ul>
   {#each reports as report (report.key)}
-    {@const open = opened === report.key}
-    <li class:warning={report.warning}>
+    {const open = $derived(opened === report.key)}
+    <li class={{ warning: report.warning }}>
       <p>
         <WhyButton about={report.text} {open} ontoggle={() => (opened = open ? undefined : report.key)} />
         <GlossaryProse text={report.text} />
@@ -50,11 +50,11 @@
         <span translate="no">{[...new Set(report.events.map(({ reason }) => reason))].join(', ')}</span>
       </p>
       {#if open}
-        {@const cause = causeOf(report)}
+        {const cause = $derived(causeOf(report))}
         <section aria-label="Why this event">
           {#if cause}<CausalChain event={cause} />{/if}
           {#each report.events.slice(-maxRawEvents) as event (event.metadata.uid)}
-            {@const times = countOf(event) > 1 ? ` (x${countOf(event)})` : ''}
+            {const times = $derived(countOf(event) > 1 ? ` (x${countOf(event)})` : '')}
             <p class="small raw" translate="no">
               <strong>{event.reason}</strong>{times}{sourceOf(event) && `, ${sourceOf(event)}`}: {event.message}
             </p>

@@ -39,7 +39,7 @@
   }
 </script>
 
-<div class="frame sized vstack" class:low class:compact bind:clientHeight={height}>
+<div class={['frame sized vstack', { low, compact }]} bind:clientHeight={height}>
   <header>
     <div class="title wrap-row fill-width">
       <!-- The glossary would explain a Knative Service as a core one. -->

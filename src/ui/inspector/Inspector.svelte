@@ -10,7 +10,7 @@
 {#if selection.current?.type === 'process'}
   {#key selection.current.name}<ProcessInspector name={selection.current.name} />{/key}
 {:else if selection.current?.type === 'object'}
-  {@const at = selection.current}
+  {const at = $derived(selection.current)}
   {#key `${at.kind} ${at.namespace} ${at.name}`}
     <ObjectInspector kind={at.kind} namespace={at.namespace} name={at.name} />
   {/key}

@@ -178,7 +178,7 @@
         </button>
       {/if}
       {#each addonViews as { id, button } (id)}
-        {@const detail = button?.detailOf(kind, object)}
+        {const detail = $derived(button?.detailOf(kind, object))}
         {#if button && detail && isAvailable(id, features)}
           <button type="button" class="btn" onclick={() => showAddonView(id, detail)}>
             <Icon name="chart" size={14} />{button.label}

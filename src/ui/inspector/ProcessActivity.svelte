@@ -40,7 +40,7 @@
   <p class="text-muted">Recent actions, newest first. Click one to see its causes.</p>
   <ol>
     {#each actions as action (action.seq)}
-      {@const event = action.events.at(-1) as TraceEvent}
+      {const event = $derived(action.events.at(-1) as TraceEvent)}
       <li class="family {familyOf(event)}">
         <button type="button" title="Open in the timeline" onclick={() => open(event)}>
           <NamedText text={withDisplayNames(describeAction(action, timeline.log))} />

@@ -104,8 +104,8 @@
       </button>
     {/if}
     {#each shown as { id, source, time, type, text } (id)}
-      {@const timestamp = new Date(time).toISOString()}
-      {@const { kind, namespace, name } = source.object}
+      {const timestamp = $derived(new Date(time).toISOString())}
+      {const { kind, namespace, name } = $derived(source.object)}
       <p class={type} translate="no">
         <time title={timestamp}>{timestamp.slice(11, 19)}</time>
         <button

@@ -170,7 +170,7 @@
       class="text-secondary"
       title="Prints these logs in a terminal. Add --previous for the instance before a restart."
     >
-      {#each command.split(/(--\S+)/) as part, index (index)}<span class:flag={index % 2}>{part}</span>{/each}
+      {#each command.split(/(--\S+)/) as part, index (index)}<span class={{ flag: index % 2 }}>{part}</span>{/each}
     </code>
   {/if}
 </div>

@@ -39,5 +39,5 @@ test('choosing a pod and a container narrows the command', async () => {
 
   await screen.getByRole('combobox', { name: 'Pod', exact: true }).selectOptions('web-1');
   await screen.getByRole('combobox', { name: 'Container' }).selectOptions('sidecar');
-  await expect.element(screen.getByTitle('Prints these logs')).toHaveTextContent(/web-1.*sidecar/);
+  await expect.element(screen.getByTitle('Prints these logs')).toMatchTextContent(/web-1.*sidecar/);
 });

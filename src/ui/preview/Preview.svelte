@@ -328,15 +328,15 @@
       title="A path, or a URL such as node-1:30080"
       bind:value={typed}
     />
-    <span class="status" class:bad={!ok} role="status" aria-live={auto ? 'off' : undefined}>
+    <span class={['status', { bad: !ok }]} role="status" aria-live={auto ? 'off' : undefined}>
       {loading ? 'Loading…' : status}
     </span>
     <label class="check"><input type="checkbox" bind:checked={auto} />Reload every 2 s</label>
   </form>
-  <div class="view fill-height" class:loading>
+  <div class={['view fill-height', { loading }]}>
     {#if body && 'html' in body}
-      {@const { html, url, scripted } = body}
-      {@const title = `Preview of ${site.target.name}`}
+      {const { html, url, scripted } = $derived(body)}
+      {const title = $derived(`Preview of ${site.target.name}`)}
       {#key body}
         {#if scripted && mayRunScripts && url && browser}
           {#await import('./ScriptedFrame.svelte') then { default: ScriptedFrame }}
@@ -362,7 +362,7 @@
         {/if}
       {/key}
     {:else if body}
-      <pre translate="no" class="mono scroll" class:bad={!ok}>{body.text}</pre>
+      <pre translate="no" class={['mono scroll', { bad: !ok }]}>{body.text}</pre>
     {/if}
   </div>
   {#if body && 'html' in body && body.scripted && !mayRunScripts}

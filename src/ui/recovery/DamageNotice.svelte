@@ -51,7 +51,7 @@
 </script>
 
 {#if blocking || (members.length > 0 && dismissed !== signature)}
-  <div class="notice sized wrap-row" class:blocking role="alert" aria-label="Damaged etcd data">
+  <div class={['notice sized wrap-row', { blocking }]} role="alert" aria-label="Damaged etcd data">
     <Icon name="warning" />
     <div class="text">
       {#if recovery}

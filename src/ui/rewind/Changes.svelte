@@ -139,7 +139,7 @@
                 {key.name}
               </button>
               {#if fields.length > 0}
-                {@const words = describeChanges(key.kind, fields)}
+                {const words = $derived(describeChanges(key.kind, fields))}
                 {#each words.slice(0, maxSentences) as sentence (sentence)}<p><NamedText text={sentence} /></p>{/each}
                 {#if words.length > maxSentences}<p>And {counted(words.length - maxSentences, 'more change')}.</p>{/if}
                 <details>

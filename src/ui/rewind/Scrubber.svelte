@@ -52,9 +52,8 @@
 <FirstReplay bind:this={firstReplay} {replay} />
 {#if replaying}<ReplayCard {replay} error={rewind.errorMessage} />{/if}
 <section
-  class="scrubber sized"
+  class={['scrubber sized', { past: past !== undefined }]}
   hidden={replaying || !(layout.allControls || hasHistory())}
-  class:past={past !== undefined}
   aria-label="Rewind"
 >
   {#if comparing && !replaying}<Changes close={() => (comparing = false)} />{/if}

@@ -120,7 +120,7 @@
   {#each groups as group (group.time)}
     <i class={group.kind} style:left="{place(group.time) * 100}%" title={group.text}></i>
   {/each}
-  <div class="thumb" class:past={connection.past !== undefined} style:left="{place(at) * 100}%"></div>
+  <div class={['thumb', { past: connection.past !== undefined }]} style:left="{place(at) * 100}%"></div>
 </div>
 
 <style>

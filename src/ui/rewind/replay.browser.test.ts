@@ -90,7 +90,7 @@ test('each frame draws its revision, and its caption names everything that chang
 
   let before: Counts | undefined;
   for (let frame = 1; ; frame++) {
-    await expect.element(card, slowly).toHaveTextContent(new RegExp(`Replay: ${frame} of .*revision`));
+    await expect.element(card, slowly).toMatchTextContent(new RegExp(`Replay: ${frame} of .*revision`));
     const caption = card.getByRole('paragraph').first().element().textContent.trim();
     const counts = await stored(Number(/revision (\d+)/.exec(card.element().textContent)?.[1]));
     await expect.poll(drawn, { ...slowly, message: caption }).toEqual(counts);

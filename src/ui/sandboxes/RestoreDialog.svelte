@@ -142,8 +142,10 @@
     </p>
   {/if}
   {#if backup && !result}
-    {@const { author, isSomeoneElses, isOtherCourse, foreignLessons, namesakes } = originOf(backup, lessonsHere)}
-    {@const date = new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })}
+    {const { author, isSomeoneElses, isOtherCourse, foreignLessons, namesakes } = $derived(
+      originOf(backup, lessonsHere),
+    )}
+    {const date = $derived(new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' }))}
     <h3>
       Backup of {date}{#if author}, by <span translate="no">{author}</span>{/if}
     </h3>
@@ -152,8 +154,8 @@
         {@render row(saved)}
       {/each}
       {#if ofLessons.length > 0}
-        {@const chosen = ofLessons.filter(({ entry }) => selected.includes(entry.id)).length}
-        {@const size = ofLessons.reduce((sum, { file }) => sum + file.size, 0)}
+        {const chosen = $derived(ofLessons.filter(({ entry }) => selected.includes(entry.id)).length)}
+        {const size = $derived(ofLessons.reduce((sum, { file }) => sum + file.size, 0))}
         <li>
           <label class="hstack">
             <input
@@ -218,7 +220,7 @@
   {/if}
   <footer class="wrap-row">
     {#if result}
-      {@const first = result.added.find((each) => !each.isolated) ?? result.added[0]}
+      {const first = $derived(result.added.find((each) => !each.isolated) ?? result.added[0])}
       {#if first}
         <button
           type="button"
@@ -232,8 +234,7 @@
       {/if}
       <button
         type="button"
-        class="btn"
-        class:primary={!first}
+        class={['btn', { primary: !first }]}
         disabled={operation.busy}
         onclick={() => dialog.close()}
         {@attach first ? undefined : focus}
@@ -254,8 +255,7 @@
       {/if}
       <button
         type="button"
-        class="btn"
-        class:primary={!backup}
+        class={['btn', { primary: !backup }]}
         disabled={operation.busy}
         onclick={() => chooser.click()}
       >

@@ -124,7 +124,7 @@
   {/each}
 </ul>
 {#if showQuota && estimate?.quota}
-  {@const usage = `${formatSize(estimate.usage ?? 0)} of ${formatSize(estimate.quota)}`}
+  {const usage = $derived(`${formatSize(estimate.usage ?? 0)} of ${formatSize(estimate.quota)}`)}
   <p class="text-secondary">
     Sizes include each sandbox's trash. Browser storage: {usage} used after compression, including cached downloads.
   </p>

@@ -116,10 +116,8 @@
 {/snippet}
 
 <li
-  class="hstack"
+  class={['hstack', { compact: cleanup && !prompt, danger: prompt === 'Delete' }]}
   aria-current={isCurrent}
-  class:compact={cleanup && !prompt}
-  class:danger={prompt === 'Delete'}
   bind:this={row}
 >
   {#if prompt === 'Rename'}

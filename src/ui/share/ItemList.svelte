@@ -24,7 +24,7 @@
 
 <section class="scroll" aria-label="Contents">
   {#each groups as { name, title, members } (name)}
-    {@const included = members.filter(({ isIncluded }) => isIncluded)}
+    {const included = $derived(members.filter(({ isIncluded }) => isIncluded))}
     <fieldset aria-label={title}>
       <h3 class="hstack">
         {title} <span class="count">{included.length} of {members.length}</span>

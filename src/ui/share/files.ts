@@ -31,7 +31,7 @@ function linkedToDotfile(tree: FileTree, entries: readonly FileEntry[]): (entry:
   const isHidden = (path: string) => dotPath.test(path) || isWithinAny(path, targets);
   // The target of a hidden link may itself contain links.
   const links = new Set(entries.filter(({ type }) => type === 'symlink').map(({ path }) => path));
-  for (let count = -1; count !== links.size; ) {
+  for (let count = -1; count !== links.size;) {
     count = links.size;
     for (const link of [...links].filter(isHidden)) {
       links.delete(link);

@@ -77,7 +77,7 @@
   });
 </script>
 
-<section class="terminal fill-height" class:hidden={!active} aria-label={label}>
+<section class={['terminal fill-height', { hidden: !active }]} aria-label={label}>
   {#if problem}<p>The terminal could not be loaded: {problem}</p>{:else if !ready}<p>Loading the terminal…</p>{/if}
   <div class="box" translate="no" bind:this={box}></div>
 </section>

@@ -231,7 +231,7 @@
   <div class="bar sized hstack">
     <div class="tabs" role="tablist" aria-label="Terminals" tabindex="-1" onkeydown={key}>
       {#each tabs as tab (tab.id)}
-        <div class="tab" class:shown={shown === tab.id} role="presentation">
+        <div class={['tab', { shown: shown === tab.id }]} role="presentation">
           <button
             type="button"
             id="terminal-tab-{tab.id}"

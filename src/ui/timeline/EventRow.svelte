@@ -45,7 +45,7 @@
   const externalReasons = $derived((event.causes ?? []).flatMap((cause) => ('reason' in cause ? [cause.reason] : [])));
 </script>
 
-<div class="event family {familyOf(event)}" class:open class:chain class:last class:yours data-seq={event.seq}>
+<div class={['event family', familyOf(event), { open, chain, last, yours }]} data-seq={event.seq}>
   <button type="button" class="line" aria-expanded={open} onclick={ontoggle}>
     <span class="time mono" translate="no" title="{clock} UTC, cluster time">
       {began === undefined ? clock.slice(0, 8) : formatElapsed(event.time - began)}
@@ -106,7 +106,7 @@
         </button>
         <button type="button" class="btn" onclick={onoutcome}>Show effects</button>
         {#if event.subject}
-          {@const at = event.subject}
+          {const at = $derived(event.subject)}
           <button
             type="button"
             class="btn"

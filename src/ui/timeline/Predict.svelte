@@ -41,7 +41,7 @@
     {/each}
   </fieldset>
 {:else if next && guess && answer}
-  <p role="status" tabindex="-1" class:right={guess.actor === answer} {@attach takeFocus}>
+  <p role="status" tabindex="-1" class={{ right: guess.actor === answer }} {@attach takeFocus}>
     <strong>{guess.actor === answer ? 'Correct.' : 'Incorrect.'}</strong>
     {actors[answer]}. <small>{right} of {total} correct</small>
   </p>

@@ -128,7 +128,7 @@
 {/snippet}
 
 {#snippet row(seq: number, events: readonly TraceEvent[], times: number, text: string)}
-  {@const open = timeline.selected[0] !== undefined && events.includes(timeline.selected[0])}
+  {const open = $derived(timeline.selected[0] !== undefined && events.includes(timeline.selected[0]))}
   <EventRow
     {events}
     {times}
@@ -143,9 +143,10 @@
 {/snippet}
 
 <div
-  class="timeline sized fill-height"
-  class:paused={stepping.conductor.paused && !timeline.query}
-  class:query={timeline.query}
+  class={[
+    'timeline sized fill-height',
+    { paused: stepping.conductor.paused && !timeline.query, query: timeline.query },
+  ]}
 >
   {#if stepping.conductor.paused}<WaitingGates />{/if}
   <div class="log vstack fill-width">
@@ -156,7 +157,7 @@
       </div>
     {/if}
     {#if timeline.query}
-      {@const { event, direction } = timeline.query}
+      {const { event, direction } = $derived(timeline.query)}
       <div class="bar why hstack">
         <p class="hstack">
           <Icon name="branch" size={14} />

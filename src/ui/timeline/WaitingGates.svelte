@@ -118,7 +118,7 @@
   {/if}
   <ol>
     {#each hidden ? [] : waiting as gate, i (gate.id)}
-      <li class="family {familyOf(gate.event)}" class:next={i === 0}>
+      <li class={['family', familyOf(gate.event), { next: i === 0 }]}>
         <button
           type="button"
           class="what"
@@ -131,16 +131,15 @@
         </button>
         <button
           type="button"
-          class="btn"
-          class:primary={i === 0 && !layout.shows('bar')}
+          class={['btn', { primary: i === 0 && !layout.shows('bar') }]}
           aria-label="Step: {sourceName(gate.event)} {gate.event.gate}"
           onclick={() => connection.cluster?.conductor.step(gate.id)}
         >
           Step
         </button>
         {#if current === gate.id}
-          {@const observed = describeObserved(gate.event)}
-          {@const queueAndCache = describeQueueAndCache(gate)}
+          {const observed = $derived(describeObserved(gate.event))}
+          {const queueAndCache = $derived(describeQueueAndCache(gate))}
           <div class="more">
             <p>{gateMeaning[gate.event.gate]}.</p>
             {#if observed}

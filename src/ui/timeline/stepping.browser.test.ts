@@ -12,7 +12,7 @@ test('a breakpoint stops the cluster before a component acts, and stays', async 
   const condition = screen.getByRole('textbox', { name: 'Breakpoint condition' });
   await condition.fill('object.kind ==');
   await screen.getByRole('button', { name: 'Add' }).click();
-  await expect.element(screen.getByRole('alert')).toHaveTextContent('object.kind ==: ');
+  await expect.element(screen.getByRole('alert')).toMatchTextContent('object.kind ==: ');
   await condition.fill('object.kind == "Pod"');
   await screen.getByRole('button', { name: 'Add' }).click();
   await expect.element(condition).toHaveValue('');
@@ -20,7 +20,7 @@ test('a breakpoint stops the cluster before a component acts, and stays', async 
   void cluster.roll(cluster.put('deployments', webDeployment(1)));
   await expect.element(screen.getByRole('button', { name: /^Step: scheduler-1/ })).toBeVisible();
   await screen.getByText('Trace record', { exact: true }).click();
-  await expect.element(screen.getByRole('term').first()).toHaveTextContent(/^type$/);
+  await expect.element(screen.getByRole('term').first()).toMatchTextContent(/^type$/);
   expect(cluster.conductor.state.paused).toBe(true);
   expect([...cluster.objects.keys()].filter((key) => key.startsWith('pods/')).length).toBe(1);
   await screen.getByRole('button', { name: 'Remove the breakpoint scheduler when object.kind == "Pod"' }).click();

@@ -61,11 +61,11 @@
   }
 </script>
 
-<div class="tools sized" class:tight={isTight && !layout.narrow} bind:clientWidth={width}>
+<div class={['tools sized', { tight: isTight && !layout.narrow }]} bind:clientWidth={width}>
   <h2 class="visually-hidden">Cluster</h2>
   <ViewSwitcher compact={layout.narrow || width < minWidths.viewButtons} />
   {#if isDiagram}
-    <ul class="legend text-caption system-colors" class:crowded={showsSearch} aria-label="Pod states">
+    <ul class={['legend text-caption system-colors', { crowded: showsSearch }]} aria-label="Pod states">
       <li class="waiting"><i aria-hidden="true">{glyphs.waiting}</i>pending</li>
       <li class="working"><i aria-hidden="true">{glyphs.working}</i>starting</li>
       <li class="ready"><i aria-hidden="true">{glyphs.ready}</i>ready</li>
@@ -102,8 +102,7 @@
       </button>
       <button
         type="button"
-        class="share text-caption"
-        class:unzoomed={zoom === 1}
+        class={['share text-caption', { unzoomed: zoom === 1 }]}
         title="Reset zoom"
         onclick={() => controls.setZoom(1)}
       >

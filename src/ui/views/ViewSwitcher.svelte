@@ -31,8 +31,7 @@
   {#each buttons as id (id)}
     <button
       type="button"
-      class="view"
-      class:current={id === current}
+      class={['view', { current: id === current }]}
       aria-pressed={id === current}
       data-pane-start={id === current ? '' : undefined}
       title={views[id].description}

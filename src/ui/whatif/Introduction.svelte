@@ -38,7 +38,7 @@
 kubectl expose deployment web</pre>
     {/if}
   {:else}
-    {@const { workloads, services, nodes, notModelled } = preview.scenario}
+    {const { workloads, services, nodes, notModelled } = $derived(preview.scenario)}
     <p>
       Ready to test {counted(workloads.length, 'workload')} and {counted(services.length, 'Service')} on
       {counted(nodes.length, 'node')}.

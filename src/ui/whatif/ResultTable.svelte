@@ -134,12 +134,11 @@
       <tr>
         <th scope="col" class="row-header corner label" bind:offsetWidth={rowHeaderWidth}>Disruption</th>
         {#each grid.columns as column (column.key)}
-          {@const { kind, namespace, name } = column.object}
+          {const { kind, namespace, name } = $derived(column.object)}
           <th
             scope="col"
             translate="no"
-            class:divides={column === firstWorkload}
-            class:current={column === selected?.column}
+            class={{ divides: column === firstWorkload, current: column === selected?.column }}
           >
             <span class="kind">{markAccepted(kind, column.object, report)}</span>
             <span class="name">{showsNamespaces ? `${namespace}/${name}` : name}</span>
@@ -154,17 +153,16 @@
         </tr>
         {#each group.rows as row (row.key)}
           <tr>
-            <th scope="row" class="row-header" class:current={row.disruptions === selected?.disruptions}>
+            <th scope="row" class={['row-header', { current: row.disruptions === selected?.disruptions }]}>
               <DisruptionLabel text={labels.disruptions(row.disruptions)} disruptions={row.disruptions} />
             </th>
             {#each row.cells as cell (cell.id)}
-              {@const { outcome, change } = cell}
-              {@const deadTraffic = outcome && deadTrafficText(outcome)}
-              {@const seeds = outcome && seedsText(outcome, report.seeds)}
+              {const { outcome, change } = $derived(cell)}
+              {const deadTraffic = $derived(outcome && deadTrafficText(outcome))}
+              {const seeds = $derived(outcome && seedsText(outcome, report.seeds))}
               <td
                 role="gridcell"
-                class={cell.state}
-                class:divides={cell.column === firstWorkload}
+                class={[cell.state, { divides: cell.column === firstWorkload }]}
                 data-cell={cell.id}
                 tabindex={cell === tabStop ? 0 : -1}
                 aria-selected={cell === selected || undefined}

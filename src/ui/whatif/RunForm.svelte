@@ -39,16 +39,14 @@
 </script>
 
 <form
-  class="wrap-row text-secondary"
-  class:folded={hasResult && !showsOptions}
+  class={['wrap-row text-secondary', { folded: hasResult && !showsOptions }]}
   onsubmit={submit}
   oninvalidcapture={() => (showsOptions = true)}
 >
   <!-- One element for both actions, so that it keeps the focus. -->
   <button
     type={isRunning ? 'button' : 'submit'}
-    class="btn"
-    class:primary={!isRunning}
+    class={['btn', { primary: !isRunning }]}
     disabled={isEmpty && !isRunning}
     onclick={isRunning ? cancel : undefined}
   >

@@ -40,7 +40,7 @@
 </script>
 
 <Dialog title="What if…" {width} {onclose} bind:this={dialog}>
-  <div class="content vstack" class:has-result={run}>
+  <div class={['content vstack', { 'has-result': run }]}>
     {#if !run && session.isLoaded}<Introduction preview={session.preview} />{/if}
     <RunForm {session} />
     {#if session.error}

@@ -29,20 +29,20 @@ async function openWith(run: Run) {
 test('a cell names its deciding field, leads to the object, and is still selected afterwards', async () => {
   const { dialog, details, open, workspace } = await openWith(failing);
   await dialog.getByRole('gridcell', { name: /^down 42 s dead traffic 40 s 2 of 3 seeds/ }).click();
-  await expect.element(details).toHaveTextContent('spec.replicas: 1');
+  await expect.element(details).toMatchTextContent('spec.replicas: 1');
   await expect.element(dialog.getByText(/^Containers are simulated/)).toBeVisible();
   await details.getByRole('button', { name: 'Inspect Deployment web' }).click();
   await expect.element(dialog).not.toBeInTheDocument();
   expect(workspace.selection.current).toMatchObject({ kind: 'Deployment', name: 'web', fieldPath: 'spec.replicas' });
   await open();
-  await expect.element(details).toHaveTextContent('Service web: × down 42 s');
+  await expect.element(details).toMatchTextContent('Service web: × down 42 s');
 });
 
 test('a cell with dead traffic has the causes that the terminal gives it', async () => {
   const { dialog, details } = await openWith(runOf({ 'Lose node-1': { [webService]: lostEndpoint } }));
   await dialog.getByRole('gridcell', { name: /^reduced/ }).click();
-  await expect.element(details).toHaveTextContent('--node-monitor-grace-period');
-  await expect.element(details).not.toHaveTextContent('tolerations');
+  await expect.element(details).toMatchTextContent('--node-monitor-grace-period');
+  await expect.element(details).not.toMatchTextContent('tolerations');
 });
 
 test('a narrow table says how many columns are out of sight, and scrolls to them', async () => {
@@ -66,7 +66,7 @@ test('the table is one tab stop, and the details follow the arrow keys', async (
   const { dialog, details } = await openWith(failing);
   dialog.getByRole('button', { name: 'Limits of the model' }).element().focus();
   await userEvent.keyboard('{Tab}{ArrowDown}{ArrowRight}');
-  await expect.element(details).toHaveTextContent(/Delete a pod of Deployment web\s*Service web: ✓ unaffected/);
+  await expect.element(details).toMatchTextContent(/Delete a pod of Deployment web\s*Service web: ✓ unaffected/);
   await expect.element(dialog.getByRole('gridcell', { selected: true })).toHaveFocus();
   expect(details.getByRole('button').elements()).toEqual([]);
   await userEvent.keyboard('{Tab}');
@@ -80,7 +80,7 @@ test('a replay is linked once it exists, and a failure is explained', async () =
   await dialog.getByRole('gridcell', { name: 'reduced' }).click();
   const button = details.getByRole('button', { name: 'Open the replay' });
   await button.click();
-  await expect.element(details).toHaveTextContent('The replay could not be opened. Storage is full.');
+  await expect.element(details).toMatchTextContent('The replay could not be opened. Storage is full.');
   await button.click();
   await expect.element(details.getByRole('link', { name: 'Replay' })).toHaveAttribute('href', '#replay');
   const request = { disruptions: [{ type: 'loseNode', node: 'node-1' }], column: webDeployment };

@@ -24,12 +24,7 @@ export type FailureDomain = 'node' | 'nodes' | 'rack' | 'zone';
 
 /** Why a workload's spreading rule did not separate its replicas. */
 export type SpreadingFlaw =
-  | 'missing'
-  | 'preferred'
-  | 'selectsOtherPods'
-  | 'otherTopology'
-  | 'allowsSkew'
-  | 'appliedEarlier';
+  'missing' | 'preferred' | 'selectsOtherPods' | 'otherTopology' | 'allowsSkew' | 'appliedEarlier';
 
 /** The rule for which the scheduler rejected a node. */
 export type SchedulingRule =

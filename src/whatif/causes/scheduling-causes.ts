@@ -3,7 +3,6 @@
 
 import type { Node, Pod, PodAffinityTerm, TopologySpreadConstraint } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { addResources, parseResources, podRequests } from '../../scheduler/cache/resources.ts';
 import type { Cause, DecidingField, SchedulingRule } from './cause.ts';
 import type { PodHistory } from './history.ts';
@@ -174,7 +173,7 @@ export function schedulingCauses(subject: Subject, waiting: PodHistory): Cause[]
 
   const plugins = new Map(rejected.map(({ node, plugin }) => [node, plugin]));
   const listed = available.filter(({ metadata }) => plugins.has(metadata.name));
-  const groups = [...groupBy(listed, ({ metadata }) => plugins.get(metadata.name)!)];
+  const groups = [...Map.groupBy(listed, ({ metadata }) => plugins.get(metadata.name)!)];
   const decisive = groups.filter(([plugin]) => !exclusions.includes(plugin));
   const byAffinity = groups.filter(([plugin]) => plugin === 'NodeAffinity');
   const reported = [decisive, byAffinity, groups].find(({ length }) => length > 0) ?? [];

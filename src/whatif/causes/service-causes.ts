@@ -4,7 +4,6 @@ import type { Service } from '../../api/generated/types.ts';
 import { matches } from '../../api/selection/requirement.ts';
 import { services } from '../../client/index.ts';
 import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/identity.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { Cause } from './cause.ts';
 import type { Evidence } from './evidence.ts';
 import type { PodHistory } from './history.ts';
@@ -85,7 +84,7 @@ export function localPolicyCause(
   const policies = ['internalTrafficPolicy', 'externalTrafficPolicy'] as const;
   const local = policies.find((policy) => service.spec?.[policy] === 'Local');
   if (!local || !backends[0]) return undefined;
-  const byNode = groupBy(backends.flatMap(allPods), ({ pod }) => pod.spec.nodeName);
+  const byNode = Map.groupBy(backends.flatMap(allPods), ({ pod }) => pod.spec.nodeName);
   const lostEndpoint = availableNodes(backends[0]).some(({ metadata }) => {
     const pods = byNode.get(metadata.name) ?? [];
     return pods.some(({ servingAt }) => servingAt === 0) && !alwaysHadWorkingPod(evidence, pods);

@@ -3,7 +3,6 @@
 import type { Container, Node, PodSpec } from '../../api/generated/types.ts';
 import { replicaSets } from '../../client/index.ts';
 import { asJson, at } from '../../kubectl/object.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { type Losses, lossesOf } from '../experiment/losses.ts';
 import { Owners } from '../experiment/owners.ts';
 import { objectKey, resourceOf, type Workload } from '../experiment/workloads.ts';
@@ -39,7 +38,7 @@ export function podsOf({ history, world }: Evidence, workload: ObjectName): PodH
   let groups = podsByWorkload.get(history);
   if (!groups) {
     const owners = new Owners(world.all(replicaSets));
-    groups = groupBy(history.pods, ({ pod }) => owners.workloadOf(pod));
+    groups = Map.groupBy(history.pods, ({ pod }) => owners.workloadOf(pod));
     podsByWorkload.set(history, groups);
   }
   return groups.get(keyOf(workload)) ?? [];

@@ -6,7 +6,6 @@
 import { CliError } from '../../command/errors.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { statusOf } from '../../kubectl/resource/rollout-status.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import type { Disruption } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
 import type { World } from '../simulation/world.ts';
@@ -94,7 +93,7 @@ export class DesiredState {
 
   #activePods(): Map<string, Pods> {
     const active = [...this.#meter.pods.values()].filter(({ pod }) => !pod.metadata.deletionTimestamp);
-    return groupBy(active, ({ workload }) => workload);
+    return Map.groupBy(active, ({ workload }) => workload);
   }
 
   /** All objects of these workloads' kinds, by key. */

@@ -9,7 +9,6 @@ import { type Clock, sleep } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import { createKubeconfig, runKubectl } from '../../kubectl/index.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { controlPlaneOutageMs, type Disruption } from '../report.ts';
 import { keyOf, type ObjectName, type ScenarioNode } from '../scenario.ts';
 import type { World } from '../simulation/world.ts';
@@ -126,7 +125,7 @@ export function injectDisruptions(
     if (disruption.type === 'badRollout') submit(breakImage(disruption.workload));
   }
   const deletedFrom = disruptions.flatMap((each) => (each.type === 'deletePod' ? [each.workload] : []));
-  for (const repeats of groupBy(deletedFrom, keyOf).values()) submit(deletePods(repeats[0]!, repeats.length));
+  for (const repeats of Map.groupBy(deletedFrom, keyOf).values()) submit(deletePods(repeats[0]!, repeats.length));
 
   const done = Promise.all(actions).then(
     () => {},

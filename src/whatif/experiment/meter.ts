@@ -3,7 +3,6 @@
 
 import type { EndpointSlice, Node, Pod, ReplicaSet, Service } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { keyOf, type Scenario } from '../scenario.ts';
 import { Owners } from './owners.ts';
 import { ServiceMeter } from './service-meter.ts';
@@ -67,7 +66,7 @@ export class Meter {
       if (workload.working.size === 0) this.#brokenWorkloads.add(key);
     }
     for (const pod of this.#pods.values()) pod.isFromBrokenWorkload = this.#brokenWorkloads.has(pod.workload);
-    const slices = groupBy(before.endpointSlices, serviceOf);
+    const slices = Map.groupBy(before.endpointSlices, serviceOf);
     for (const [key, service] of this.#services) service.start(slices.get(key) ?? [], before.nodes, now());
   }
 

@@ -4,7 +4,6 @@ import { zoneLabel } from '../../cluster/config/config.ts';
 import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/identity.ts';
 import { at } from '../../kubectl/object.ts';
 import { compareStrings } from '../../lib/compare-strings.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { selectsWorkload } from '../input/services.ts';
 import { rolloutReplacesNoPod } from '../input/update-strategy.ts';
 import { objectKey, ofKind } from '../input/workloads.ts';
@@ -103,7 +102,7 @@ function domainsOf(
   domainOf: (node: ScenarioNode) => string | undefined,
 ): [string, string[]][] {
   const domains: [string, string[]][] = [];
-  for (const [domain, members] of groupBy(nodes, domainOf))
+  for (const [domain, members] of Map.groupBy(nodes, domainOf))
     if (domain) domains.push([domain, members.map(({ name }) => name)]);
   return domains.sort(([a], [b]) => compareStrings(a, b));
 }

@@ -10,7 +10,6 @@ import { mappingFor } from '../../kubectl/resource/builder.ts';
 import type { FileObject } from '../../kubectl/resource/files.ts';
 import { collectionPathOf } from '../../kubectl/rest/discovery.ts';
 import { attempt } from '../../lib/errors.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { openEmptyWorld } from '../simulation/empty-world.ts';
 import { apiIo } from './api-io.ts';
 import { dependenciesOf, namespaceObject, placeholderFor } from './dependencies.ts';
@@ -54,7 +53,7 @@ function prerequisitesOf(object: KubeObject): KubeObject[] {
 
 /** A manifest for each namespace in use, with the file that first names it. */
 function namespacesOf(manifests: readonly FileObject[]): FileObject[] {
-  return [...groupBy(manifests, ({ object }) => object.metadata.namespace)].flatMap(([name, [first]]) =>
+  return [...Map.groupBy(manifests, ({ object }) => object.metadata.namespace)].flatMap(([name, [first]]) =>
     typeof name === 'string' && first ? [{ object: namespaceObject(name), source: first.source }] : [],
   );
 }

@@ -1,7 +1,6 @@
 // What the simulation models, what it assumes, and what it leaves out.
 
 import { formatList } from '../../explain/explanation.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import type { Report } from '../report.ts';
 import type { Assumption, NotModelledReason, ScenarioWorkload } from '../scenario.ts';
@@ -21,7 +20,7 @@ const startupText = ({ timing, timingSource }: ScenarioWorkload): string =>
 
 /** A value for each workload, such as "5 s for Deployment web; 2 s for Deployment api". */
 function perWorkload(workloads: readonly ScenarioWorkload[], textOf: (workload: ScenarioWorkload) => string): string {
-  const groups = [...groupBy(workloads, textOf)];
+  const groups = [...Map.groupBy(workloads, textOf)];
   if (groups.length === 1) return groups[0]![0];
   return groups.map(([text, group]) => `${text} for ${formatList(group.map(objectText), group.length)}`).join('; ');
 }

@@ -1,7 +1,6 @@
 // The lists beside a result: what is not modelled, and what is assumed. Objects of which the same is said share a note.
 
 import { formatList } from '../../explain/explanation.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { blockingObjects, type Report } from '../report.ts';
 import type { NotModelled } from '../scenario.ts';
 import { assumedText, reasonText, subjectOf } from './model-text.ts';
@@ -26,7 +25,7 @@ const everyItem = (items: readonly string[]) => formatList(items, items.length);
 function namesOf(entries: readonly NotModelled[], report: Report): string[] {
   const nameOf = ({ object }: NotModelled) => markAccepted(objectText(object), object, report);
   const isCounted = ({ reason, blocksVerdict }: NotModelled) => reason.type === 'customResource' && !blocksVerdict;
-  const byKind = groupBy(entries.filter(isCounted), ({ object }) => object.kind);
+  const byKind = Map.groupBy(entries.filter(isCounted), ({ object }) => object.kind);
   const counted = [...byKind].flatMap(([kind, group]) =>
     group.length > maxNamedPerKind ? `${group.length} ${kind} objects` : group.map(nameOf),
   );
@@ -34,7 +33,7 @@ function namesOf(entries: readonly NotModelled[], report: Report): string[] {
 }
 
 function reasonNotes(entries: readonly NotModelled[], report: Report): Note[] {
-  return [...groupBy(entries, ({ reason }) => reasonText(reason)).values()].map((group) => {
+  return [...Map.groupBy(entries, ({ reason }) => reasonText(reason)).values()].map((group) => {
     const text = reasonText(group[0]!.reason, group.length);
     // Every cluster has add-ons, and they are no part of the application.
     const addons = group.flatMap(({ reason }) => (reason.type === 'addon' ? reason.addon : []));
@@ -58,7 +57,7 @@ export function notModelledLists(report: Report): NoteList[] {
 }
 
 export function assumptionList({ assumptions }: Report): NoteList {
-  const notes = [...groupBy(assumptions, (each) => assumedText(each)).values()].map((group) => {
+  const notes = [...Map.groupBy(assumptions, (each) => assumedText(each)).values()].map((group) => {
     const names = [...new Set(group.flatMap((each) => subjectOf(each) ?? []).map(objectText))];
     return { names: everyItem(names), text: assumedText(group[0]!, Math.max(1, names.length)) };
   });

@@ -1,7 +1,6 @@
 // A report as text for a terminal. The result comes last, where it is still on the screen after a long table.
 
 import { formatList } from '../../explain/explanation.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { areComparable, compareReports } from '../compare.ts';
 import type { Report } from '../report.ts';
 import { type BadCell, badCells } from './bad-cells.ts';
@@ -44,9 +43,9 @@ function rangesText(ascending: readonly number[]): string {
 /** Each explanation once, under the fields and the cells that it applies to. */
 function causeLines(bad: readonly BadCell[], screen: Screen): string[] {
   const all = bad.flatMap(({ number, cell }) => shownCauses(cell).map((cause) => ({ number, cause })));
-  const blocks = [...groupBy(all, ({ cause }) => causeText(cause))].map(([explanation, explained]) => {
+  const blocks = [...Map.groupBy(all, ({ cause }) => causeText(cause))].map(([explanation, explained]) => {
     // Without a field to edit, one line can name all objects.
-    const byField = groupBy(explained, ({ cause }) => cause.field && fieldText(cause));
+    const byField = Map.groupBy(explained, ({ cause }) => cause.field && fieldText(cause));
     const fields = [...byField.values()].map((cells) => {
       const subjects = new Set(cells.map(({ cause }) => fieldText(cause)));
       return `[${rangesText(cells.map(({ number }) => number))}] ${formatList([...subjects])}`;
@@ -64,7 +63,7 @@ function noteLines({ heading, notes }: NoteList, screen: Screen): string[] {
 function changeLines(previous: Report, report: Report, screen: Screen): string[] {
   const comparison = compareReports(previous, report);
   const labels = labelsFor(report);
-  const byDirection = groupBy(comparison.changes, ({ direction }) => direction);
+  const byDirection = Map.groupBy(comparison.changes, ({ direction }) => direction);
   const changes = [...(byDirection.get('worse') ?? []), ...(byDirection.get('better') ?? [])];
   const items = changes.slice(0, maxListedChanges).map((change) => {
     const cell = `${labels.disruptions(change.disruptions)}, ${labels.object(change.object)}`;

@@ -2,7 +2,6 @@
 // Invariant: every verdict of a single disruption can be read from the table or from the lists below it.
 
 import { formatList } from '../../explain/explanation.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { pluralize } from '../../lib/pluralize.ts';
 import { type Cell, failsFromStart, type Report, type Row, type Verdict, verdicts } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
@@ -79,8 +78,8 @@ function verdictLines(layout: Layout, cell: Cell): GridLine[] {
 /** One item for the objects that the same related disruptions reduce. */
 function reducedList(layout: Layout, isListed: (row: Row, object: ObjectName) => boolean): string[] {
   const { singles, columns, labels, screen } = layout;
-  const items = [...groupBy(singles, ({ disruptions }) => groupOf(disruptions)).values()].flatMap((rows) => {
-    const byRows = groupBy(columns, (object) => {
+  const items = [...Map.groupBy(singles, ({ disruptions }) => groupOf(disruptions)).values()].flatMap((rows) => {
+    const byRows = Map.groupBy(columns, (object) => {
       const listed = rows.filter((row) => isListed(row, object));
       return listed.map(({ disruptions }) => labels.disruptions(disruptions)).join(', ');
     });

@@ -1,7 +1,6 @@
 // The order of a terminal's rows and columns. Cells are numbered in the same order.
 
 import { compareStrings } from '../../lib/compare-strings.ts';
-import { groupBy } from '../../lib/group-by.ts';
 import { columnsOf } from '../compare.ts';
 import type { Disruption, Report, Row } from '../report.ts';
 import { keyOf, type ObjectName } from '../scenario.ts';
@@ -15,7 +14,7 @@ export function groupOf([disruption]: readonly Disruption[]): string {
 /** The rows with at most one disruption, by group. */
 export function singleRows({ rows }: Report): Row[] {
   const singles = rows.filter(({ disruptions }) => disruptions.length < 2);
-  return [...groupBy(singles, ({ disruptions }) => groupOf(disruptions)).values()].flat();
+  return [...Map.groupBy(singles, ({ disruptions }) => groupOf(disruptions)).values()].flat();
 }
 
 /** A Service usually has the name of its workload, and their columns then look alike. */

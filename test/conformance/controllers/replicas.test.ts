@@ -81,7 +81,7 @@ describe('Deployments', () => {
     const watching = await cluster.watch(`${core(ns, 'pods')}?watch=1&resourceVersion=${metadata.resourceVersion}`);
     await must(200, 'PATCH', `${path}/again`, { spec: { template: template('again', 'nginx:1.27') } }, mergePatch);
     const old = new Set<string>();
-    for (let gone = 0, created = 0; created < 2; ) {
+    for (let gone = 0, created = 0; created < 2;) {
       const { type, object } = await watching.next();
       if (object.spec.containers[0].image === 'nginx:1.26') old.add(object.metadata.name);
       else if (type === 'ADDED') created++;

@@ -16,7 +16,7 @@ const directories: string[] = [];
 
 /** Starts the command on free ports; resolves with its endpoints. */
 async function start(...args: string[]): Promise<string[]> {
-  const child = spawn(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', '--client-port=0', ...args], {
+  const child = spawn(process.execPath, ['src/cli/main.ts', 'etcd', '--client-port=0', ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   running = child;
@@ -74,7 +74,7 @@ test('serves the gateway on consecutive members, and answers with a length', asy
 
 /** Runs the command and returns its exit code and the first line of its error. */
 function fail(...args: string[]): Promise<[number | null, string]> {
-  const child = spawn(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', ...args]);
+  const child = spawn(process.execPath, ['src/cli/main.ts', 'etcd', ...args]);
   let output = '';
   child.stderr.on('data', (chunk) => {
     output += String(chunk);
@@ -114,7 +114,7 @@ test('acknowledged writes survive a kill and restart, and a snapshot restores a 
         }
       }
     });
-    for (const enough = acknowledged.size + 30; acknowledged.size < enough; )
+    for (const enough = acknowledged.size + 30; acknowledged.size < enough;)
       await new Promise((resolve) => setTimeout(resolve, 20));
     await end('SIGKILL');
     writing = false;
@@ -146,6 +146,6 @@ test('acknowledged writes survive a kill and restart, and a snapshot restores a 
 }, 120_000);
 
 test('-h prints the usage and exits', () => {
-  const help = execFileSync(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'etcd', '-h']);
+  const help = execFileSync(process.execPath, ['src/cli/main.ts', 'etcd', '-h']);
   expect(String(help)).toContain('Usage:\n  drydock etcd ');
 });

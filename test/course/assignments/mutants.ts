@@ -1,7 +1,8 @@
 // Generates the mutants of a program: copies with one small change each.
 
 import { createHash } from 'node:crypto';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { API } from 'typescript/sync';
 
 export interface Mutant {
   /** "FUNCTION: BEFORE => AFTER", which does not change when lines move. */
@@ -70,7 +71,8 @@ function abbreviate(code: string): string {
 }
 
 export function mutantsOf(source: string): Mutant[] {
-  const file = ts.createSourceFile('program.ts', source, ts.ScriptTarget.Latest, true);
+  using compiler = new API();
+  const file = compiler.createSourceFile('program.ts', source).sourceFile;
   const mutants: Mutant[] = [];
   const occurrences = new Map<string, number>();
   function visit(node: ts.Node, scope: string): void {

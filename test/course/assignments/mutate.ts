@@ -1,4 +1,4 @@
-// npx tsx test/course/assignments/mutate.ts [ID] [--program=NAME] [--limit=N | --mutants=ID,... | --survivors] [--list]
+// node test/course/assignments/mutate.ts [ID] [--program=NAME] [--limit=N | --mutants=ID,... | --survivors] [--list]
 //
 // Measures the checkers with mutants of the correct programs. Each mutant must fail the default run, or be explained in
 // ID/survivors.json: { "NAME.ts": { "KEY": "Why the mutant still meets the assignment's text." } }. Without --program,

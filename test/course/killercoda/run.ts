@@ -87,9 +87,7 @@ function list(lesson: Lesson, available: Available): void {
 
 async function main([source, ...names]: string[]): Promise<void> {
   if (!source)
-    throw new Error(
-      'Usage: npx tsx test/course/killercoda/run.ts FOLDER [NAME...]. See docs/contributing/evaluation.md.',
-    );
+    throw new Error('Usage: node test/course/killercoda/run.ts FOLDER [NAME...]. See docs/contributing/evaluation.md.');
   const { lessons, errors } = await load(resolve(source));
   for (const error of errors) console.error(error);
   const chosen = lessons

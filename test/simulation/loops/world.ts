@@ -139,7 +139,7 @@ export async function runLoops(seed: number, { faults = true, story = scenarioOf
     });
     await simulation.finish(user(), timeoutMs);
     const stands = () => isDeepStrictEqual(JSON.parse(JSON.stringify(state())), expected);
-    for (let written = -1; written !== faultPolicy.writes.length || !stands(); ) {
+    for (let written = -1; written !== faultPolicy.writes.length || !stands();) {
       if (simulation.now() - began > timeoutMs)
         throw new Error(
           stands() ? `it never rests: ${faultPolicy.writes.at(-1)}` : `it ends as ${JSON.stringify(state())}`,

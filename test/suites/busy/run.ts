@@ -2,7 +2,7 @@
 // (docs/learning/time.md).
 //
 //   npm run image && npm run build        prerequisite
-//   npx tsx test/suites/busy/run.ts 0 4   only these numbers of loops per core; the first is the reference
+//   node test/suites/busy/run.ts 0 4   only these numbers of loops per core; the first is the reference
 //   DRYDOCK_TEST_SEED=N                only one of the lessons, drawn by this seed
 
 import { readFileSync } from 'node:fs';

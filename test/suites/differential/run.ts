@@ -1,4 +1,4 @@
-// npx tsx test/suites/differential/run.ts FOLDER_OR_SCRIPT...: compares shell scripts in the terminal with real bash and tools.
+// node test/suites/differential/run.ts FOLDER_OR_SCRIPT...: compares shell scripts in the terminal with real bash and tools.
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ const scriptsIn = (folder: string) =>
 
 const paths = process.argv.slice(2).flatMap((path) => (statSync(path).isDirectory() ? scriptsIn(path) : path));
 if (missingTool || paths.length === 0) {
-  console.error(missingTool ?? 'usage: npx tsx test/suites/differential/run.ts FOLDER_OR_SCRIPT...');
+  console.error(missingTool ?? 'usage: node test/suites/differential/run.ts FOLDER_OR_SCRIPT...');
   process.exit(2);
 }
 

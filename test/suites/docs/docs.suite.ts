@@ -2,9 +2,9 @@
 // sequentially in one cluster, in Chromium on Linux nodes. After a failure, the rest get a new cluster.
 //
 //   npm run image && npm run build                         prerequisite
-//   npx tsx test/suites/run-suite.ts docs                  all pages
-//   npx tsx test/suites/run-suite.ts docs configmap job/   pages whose path contains one of these words
-//   npx tsx test/suites/run-suite.ts docs --part=2/6       every sixth page, starting with the second
+//   node test/suites/run-suite.ts docs                  all pages
+//   node test/suites/run-suite.ts docs configmap job/   pages whose path contains one of these words
+//   node test/suites/run-suite.ts docs --part=2/6       every sixth page, starting with the second
 //   E2E_DIST=/tmp/dist                                     a build other than dist/
 //
 // pages/PATH.txt corresponds to kubernetes.io/docs/PATH/, with the docs' images and commands and our own manifests.

@@ -1,7 +1,7 @@
 // Measures the editor's checks on directories of manifests, such as course repositories.
 // See docs/contributing/testing.md.
 //
-//   npx tsx test/suites/editor/run.ts DIRECTORY... [--mistakes=100] [--seed=1] [--files=N] [--dist=dist] [--port=4791]
+//   node test/suites/editor/run.ts DIRECTORY... [--mistakes=100] [--seed=1] [--files=N] [--dist=dist] [--port=4791]
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

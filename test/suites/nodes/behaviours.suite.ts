@@ -2,7 +2,7 @@
 // Chromium. Each file gets a new cluster.
 //
 //   npm run image && npm run build                    prerequisite
-//   npx tsx test/suites/run-suite.ts behaviours dns   files in behaviours/ whose names contain one of these words (default: all)
+//   node test/suites/run-suite.ts behaviours dns   files in behaviours/ whose names contain one of these words (default: all)
 //
 // Files use the format of test/suites/docs/follow.ts and the functions of kit.sh. A failing snippet does not stop its file.
 // checklist.tsv maps each to its official test.

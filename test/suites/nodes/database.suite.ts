@@ -2,7 +2,7 @@
 // are killed and the page is reloaded. No acknowledged increment may be lost.
 //
 //   npm run image && npm run build                         prerequisite
-//   npx tsx test/suites/run-suite.ts database --rounds=12 --seed=1
+//   node test/suites/run-suite.ts database --rounds=12 --seed=1
 
 import { expect, type Page, test } from '@playwright/test';
 import { wholeOption } from '../../../scripts/lib/whole-option.ts';

@@ -6,7 +6,7 @@ import { wholeOption } from '../../../scripts/lib/whole-option.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 
 const usage =
-  'Usage: npx tsx test/suites/upstream/run.ts [--docker] [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]';
+  'Usage: node test/suites/upstream/run.ts [--docker] [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]';
 
 /** Exits after printing the usage, on request or for a bad flag. */
 export function readOptions(args: string[]) {

@@ -1,8 +1,8 @@
 // Checks `whatif` against real disruptions of Linux nodes. A verdict must agree, and a duration be within 25% or 5 s.
 //
-//   npx tsx test/suites/whatif/run.ts                                  all twenty cells, in about 40 minutes
-//   npx tsx test/suites/whatif/run.ts drain rollout                    only these kinds of disruption
-//   npx tsx test/suites/whatif/run.ts --predictions [APPLICATION...]   scores predictions.ts instead; a wrong one is no failure
+//   node test/suites/whatif/run.ts                                  all twenty cells, in about 40 minutes
+//   node test/suites/whatif/run.ts drain rollout                    only these kinds of disruption
+//   node test/suites/whatif/run.ts --predictions [APPLICATION...]   scores predictions.ts instead; a wrong one is no failure
 
 import { parseArgs } from 'node:util';
 import { Tally } from '../../../scripts/lib/tally.ts';

@@ -1,6 +1,6 @@
 // Runs scripts in the terminal's shell, one after another in one cluster, and prints their output for scoring `why`.
 //
-//   npx tsx test/suites/why/run.ts [--hollow] [--cluster=NAME] [--addons=A,B] [--router=JSON] SCRIPT...
+//   node test/suites/why/run.ts [--hollow] [--cluster=NAME] [--addons=A,B] [--router=JSON] SCRIPT...
 //
 // --cluster starts the cluster of the page's ?cluster=NAME.
 // --router starts a cluster with racks, and sets the faults of its router: '{"mtu":1400}'.

@@ -69,7 +69,7 @@ export function firstCommonIndex(a: string, b: string, completions: number): num
   if (a === '' || b === '') return undefined;
   const left = parsableIntervals(a, completions);
   const right = parsableIntervals(b, completions);
-  for (let i = 0, j = 0; i < left.length && j < right.length; ) {
+  for (let i = 0, j = 0; i < left.length && j < right.length;) {
     const one = left[i] as Interval;
     const other = right[j] as Interval;
     if (one.first <= other.last && other.first <= one.last) return Math.max(one.first, other.first);

@@ -30,7 +30,7 @@ export class PiecePool {
   /** Returns the numbers of the pieces that make up `bytes`. */
   add(bytes: Uint8Array): number[] {
     const numbers: number[] = [];
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const end = pieceEnd(bytes, start);
       numbers.push(this.#intern(bytes.subarray(start, end)));
       start = end;

@@ -12,7 +12,7 @@ import { isAgreedScenario } from './trust.ts';
 /** It has the ID, which no author can know, because earlier releases imported every key that they did not know. */
 const settingKey = () => `drydock/hosts/${currentSandbox.id}`;
 
-export class HostApprovals implements EgressPolicy {
+class HostApprovals implements EgressPolicy {
   /** What resumes the requests that wait, by host. */
   readonly #questions = new Map<string, (() => void)[]>();
   readonly #subscribers = new Set<() => void>();

@@ -20,7 +20,7 @@ import { NodeRules } from './node-rules.ts';
 import { policyScript, sampleScripts, tableOf } from './testing/nft-scripts.ts';
 
 const numRuns = Number(process.env['NFTABLES_RUNS'] ?? 8);
-const generated = Object.entries(sampleScripts(numRuns));
+const generated = Object.entries(await sampleScripts(numRuns));
 
 test.each(generated)('the scripts for %s compile', (_, scripts) => {
   for (const script of scripts) expect(() => compile(parseScript(script))).not.toThrow();

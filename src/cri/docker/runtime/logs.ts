@@ -75,7 +75,7 @@ export async function* logLines(response: IncomingMessage, tty: boolean): AsyncG
 /** A terminal's log has no frames, but the parts of a long line all begin with the same timestamp. */
 function* partsOf(bytes: Buffer): Generator<LogLine> {
   const stamp = bytes.subarray(0, bytes.indexOf(space) + 1);
-  for (let at = 0; stamp.length > 0 && at < bytes.length; ) {
+  for (let at = 0; stamp.length > 0 && at < bytes.length;) {
     const next = bytes.indexOf(stamp, at + stamp.length);
     const end = next < 0 ? bytes.length : next;
     const line = parseLine(bytes.subarray(at, end), 'stdout');

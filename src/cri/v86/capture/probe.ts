@@ -181,7 +181,7 @@ async function get(socket: Duplex, { host, http }: Target, dates: ValidationDate
 async function drain(body: ReadableStream<Uint8Array>): Promise<string> {
   const reader = body.getReader();
   let start = '';
-  for (let bytes = 0; bytes < maxBodyBytes; ) {
+  for (let bytes = 0; bytes < maxBodyBytes;) {
     const { done, value } = await reader.read();
     if (done) break;
     start ||= new TextDecoder().decode(value.subarray(0, excerptBytes));

@@ -3,7 +3,6 @@
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import { parseImageReference } from '../../../cri/image-reference.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { type ClusterReader, inspectContainer } from '../../cluster-reader.ts';
 import { localImage } from '../../diagnose/pods/changed-images.ts';
 import { restartPods, setImageCommand } from '../../diagnose/workloads/pod-replacement.ts';
@@ -45,7 +44,7 @@ function* taggedContainers(pods: readonly Pod[]) {
 /** "sha256:0123456789ab on node-1; sha256:ba9876543210 on node-2". */
 function describeDigests(containers: { pod: Pod; digest: string }[]): string {
   const parts: string[] = [];
-  for (const [digest, users] of groupBy(containers, (each) => each.digest)) {
+  for (const [digest, users] of Map.groupBy(containers, (each) => each.digest)) {
     const nodes = new Set(users.flatMap(({ pod }) => pod.spec.nodeName ?? []));
     parts.push(`${short(digest)} on ${formatList([...nodes])}`);
   }

@@ -2,7 +2,6 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { dateBefore } from '../../../lib/async/date-steps.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { pluralize } from '../../../lib/pluralize.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { selectedPods } from '../../diagnose/network/service-selector.ts';
@@ -138,7 +137,7 @@ function predates({ time, outdated }: Recorded, { object }: Subject): boolean {
 /** Groups requests that failed alike. The group with the latest request comes first. */
 function groupFailures(requests: readonly Recorded[]): Recorded[][] {
   const failed = requests.filter((each) => hasFailed(each) || each.suspect);
-  const groups = groupBy(failed, ({ proxy, host, status, flags, route, outdated, failedBy }) =>
+  const groups = Map.groupBy(failed, ({ proxy, host, status, flags, route, outdated, failedBy }) =>
     JSON.stringify([proxy.pod, host, status, flags, route, failedBy, Boolean(outdated)]),
   );
   return [...groups.values()].sort((a, b) => b.at(-1)!.time - a.at(-1)!.time);
@@ -200,7 +199,7 @@ async function collect(source: RequestSource, reader: ClusterReader, subject: Su
   );
 
   const affected = new Set([...own, ...strays]);
-  const byTarget = groupBy(requests, targetOf);
+  const byTarget = Map.groupBy(requests, targetOf);
   const external = requests.filter((each) => !wasSentByWhy(each));
   const groups = groupFailures(external.filter((each) => affected.has(each)));
 

@@ -1,6 +1,5 @@
 // Causes that no single record shows, only a comparison of several.
 
-import { groupBy } from '../../../lib/group-by.ts';
 import type { ProxiedRequest } from '../../evidence/proxied-request.ts';
 import { code, formatList } from '../../explanation.ts';
 import { type Cause, normalizedPath, observedCause, onPath, pathOf, urlOf } from './cause.ts';
@@ -37,7 +36,7 @@ function markLoops(requests: readonly Compared[]): void {
 
 /** A redirect may leave its prefix on purpose, so it counts only if its target was not found. */
 function markLostPrefixes(requests: readonly Compared[]): void {
-  const byUrl = groupBy(requests, requestUrl);
+  const byUrl = Map.groupBy(requests, requestUrl);
   for (const redirect of requests) {
     const { location, upstream, sentPath, host, route } = redirect;
     if (!location || !upstream) continue;
@@ -74,7 +73,7 @@ const minSuccesses = 2;
 /** A request that some endpoints always reject while others always serve it. */
 function markDisagreements(requests: readonly Compared[]): void {
   const answered = requests.filter(({ upstream, failedBy, method }) => method && upstream && failedBy !== 'proxy');
-  const byRequest = groupBy(answered, (each) => `${each.method} ${urlOf(each)} ${each.service?.name}`);
+  const byRequest = Map.groupBy(answered, (each) => `${each.method} ${urlOf(each)} ${each.service?.name}`);
   for (const same of byRequest.values()) {
     const rejected = same.filter(({ status }) => status >= 400 && status < 500);
     const served = same.filter(({ status }) => status >= 200 && status < 300);
@@ -98,7 +97,7 @@ function markDisagreements(requests: readonly Compared[]): void {
 /** `requests`: oldest first. Those from before a change of configuration are compared only with each other. */
 export function markPatterns(requests: readonly Compared[]): void {
   const outer = requests.filter(({ role }) => role !== 'server sidecar');
-  for (const group of groupBy(outer, ({ outdated }) => Boolean(outdated)).values()) {
+  for (const group of Map.groupBy(outer, ({ outdated }) => Boolean(outdated)).values()) {
     markLoops(group);
     markDisagreements(group);
     markLostPrefixes(group);

@@ -100,7 +100,7 @@ function openDirectory(files: Files, path: string, attributes: Attributes): Open
           })),
         ];
       const listed: ListedEntry[] = [];
-      for (let used = 0; position < entries.length; ) {
+      for (let used = 0; position < entries.length;) {
         const { name, type, ino } = entries[position]!;
         used += direntSize(toBytes(name).length);
         if (used > size) return listed.length > 0 ? listed : fail('ENAMETOOLONG');

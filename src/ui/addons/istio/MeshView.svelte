@@ -132,7 +132,7 @@
         <Icon name="back" size={12} />Back
       </button>
       {#if request?.span?.sampled}
-        {@const { traceId } = request.span}
+        {const { traceId } = $derived(request.span)}
         <button type="button" class="btn" onclick={() => openTrace(traceId)}>Show its trace</button>
       {/if}
     {:else}
@@ -158,8 +158,7 @@
       {/if}
       <button
         type="button"
-        class="btn"
-        class:primary={frozen}
+        class={['btn', { primary: frozen }]}
         title="Stop updating this view"
         aria-pressed={frozen !== undefined}
         onclick={() => (frozen = frozen ? undefined : { report, end })}

@@ -43,7 +43,7 @@
         </h4>
         <dl>
           {#each steps as { label, text, failed, source }, step (step)}
-            <dt class="hstack" class:failed>
+            <dt class={['hstack', { failed }]}>
               {label}{#if failed}<Icon name="warning" size={12} />{/if}
             </dt>
             <dd>

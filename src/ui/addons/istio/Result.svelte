@@ -6,7 +6,7 @@
   let { record }: { record: MeshRecord } = $props();
 </script>
 
-<b translate="no" class:failed={hasFailed(record)}>{resultLabel(record)}</b>
+<b translate="no" class={{ failed: hasFailed(record) }}>{resultLabel(record)}</b>
 
 <style>
   b {

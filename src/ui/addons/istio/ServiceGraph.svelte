@@ -103,9 +103,9 @@
     </button>
   {/snippet}
   {#snippet label(current)}
-    {@const edge = held?.id === current.id ? held : current}
-    {@const count = counted(edge.count, edge.protocol === 'tcp' ? 'TCP connection' : 'request')}
-    {@const share = edge.share ? `, ${formatShare(edge.share)} of the calls to this Service` : ''}
+    {const edge = $derived(held?.id === current.id ? held : current)}
+    {const count = $derived(counted(edge.count, edge.protocol === 'tcp' ? 'TCP connection' : 'request'))}
+    {const share = $derived(edge.share ? `, ${formatShare(edge.share)} of the calls to this Service` : '')}
     <button
       type="button"
       class="edge"

@@ -25,7 +25,7 @@
     </th>
   {/snippet}
   {#snippet cells({ id, root, spans })}
-    {@const failures = spans.filter(hasFailed).length}
+    {const failures = $derived(spans.filter(hasFailed).length)}
     <td class="optional">{new Date(root.startTime).toISOString().slice(11, 19)}</td>
     <td class="optional" translate="no">{reporterLabel(root)}</td>
     <td translate="no"><button type="button" onclick={() => onselect(id)}>{requestLabel(root)}</button></td>

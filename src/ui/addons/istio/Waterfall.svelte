@@ -68,8 +68,7 @@
     <td class="number optional">{formatLatency(selfTime)}</td>
     <td>
       <div
-        class="track system-colors"
-        class:failed={hasFailed(record)}
+        class={['track system-colors', { failed: hasFailed(record) }]}
         role="img"
         aria-label="starts at {formatLatency(offset)}"
       >

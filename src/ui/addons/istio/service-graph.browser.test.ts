@@ -16,14 +16,14 @@ test('the edge with the keyboard focus keeps its name until the focus leaves', a
   const { rerender } = await render(ServiceGraph, { edges: edgesAt(11), direction: 'LR', onselect: () => {} });
   const focused = page.getByRole('button', { name: /^web to api/ });
   const other = page.getByRole('button', { name: /^web to db/ });
-  await expect.element(focused).toHaveTextContent('11');
+  await expect.element(focused).toMatchTextContent('11');
   await userEvent.tab();
   focused.element().focus();
 
   await rerender({ edges: edgesAt(22) });
-  await expect.element(other).toHaveTextContent('22');
-  await expect.element(focused).toHaveTextContent('11');
+  await expect.element(other).toMatchTextContent('22');
+  await expect.element(focused).toMatchTextContent('11');
 
   other.element().focus();
-  await expect.element(focused).toHaveTextContent('22');
+  await expect.element(focused).toMatchTextContent('22');
 });

@@ -106,13 +106,13 @@
     </div>
   {/if}
   {#if unreachable}
-    <p class="warning" class:empty={!report} role="status">
+    <p class={['warning', { empty: !report }]} role="status">
       The autoscaler is not responding. Check <code translate="no">kubectl get pods -n knative-serving</code>.
     </p>
   {:else if report}
     <p>
       {#if current}
-        <strong class:warning={current.panicking}>
+        <strong class={{ warning: current.panicking }}>
           {current.panicking ? 'Panic' : 'Stable'} mode.
         </strong>
       {/if}

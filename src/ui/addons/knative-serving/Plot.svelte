@@ -78,11 +78,11 @@
   );
 </script>
 
-<div class="system-colors" class:narrow bind:clientWidth={width} bind:clientHeight={height}>
+<div class={['system-colors', { narrow }]} bind:clientWidth={width} bind:clientHeight={height}>
   {#if width > 0}
     <svg {width} {height} role="img" aria-label="Requests and pods over time; {description}">
       {#each panics as { from, to }}
-        {@const span = x(to) - x(from)}
+        {const span = $derived(x(to) - x(from))}
         <rect x={x(from)} width={span} height={narrow ? top + panelHeight : bottom} />
         {#if narrow}<rect x={x(from)} y={bottom - panelHeight} width={span} height={panelHeight} />{/if}
         <text class="panic-label" x={Math.min(x(from) + 0.4 * em, width - 3.4 * em)} y={0.75 * em}>
@@ -104,7 +104,7 @@
         {#each series as each, i (each.field)}
           <g class={each.field}>
             {#each runs as run}
-              {@const line = points(run.spans, each, y)}
+              {const line = $derived(points(run.spans, each, y))}
               {#if each.filled}<polygon points="{x(run.from)},{base} {line} {x(run.to)},{base}" />{/if}
               <polyline points={line} />
             {/each}

@@ -76,7 +76,7 @@
 </script>
 
 {#if !layout.window}
-  <div class="clock hstack" class:paused={stepping.conductor.paused}>
+  <div class={['clock hstack', { paused: stepping.conductor.paused }]}>
     <!-- These appear on the left, so that Pause and Resume stay under the pointer. -->
     {#if slowed}
       <a class="control slowed" href={slowedUrl} target="_blank" rel="noopener" title={slowedReason}>

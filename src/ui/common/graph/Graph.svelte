@@ -35,8 +35,8 @@
 <PanZoom width={layout.width} height={layout.height}>
   <svg width={layout.width} height={layout.height} aria-hidden="true">
     {#each edges as edge (edge.id)}
-      {@const { color, width, dashed } = stroke(edge)}
-      {@const route = layout.edges.get(edge.id)}
+      {const { color, width, dashed } = $derived(stroke(edge))}
+      {const route = $derived(layout.edges.get(edge.id))}
       <path
         d={route?.path}
         fill="none"

@@ -60,8 +60,7 @@
 </script>
 
 <div
-  class="frame fill-height"
-  class:fixed={fixedScale}
+  class={['frame fill-height', { fixed: fixedScale }]}
   bind:clientWidth={availableWidth}
   bind:clientHeight={availableHeight}
 >
@@ -78,7 +77,7 @@
       <div class="content" style:width="{width}px" style:height="{height}px" style:scale>{@render children()}</div>
     </div>
   </div>
-  <fieldset class:unneeded={!hasControls} aria-label="Zoom the graph">
+  <fieldset class={{ unneeded: !hasControls }} aria-label="Zoom the graph">
     <button type="button" class="icon-btn" aria-label="Zoom out" onclick={() => zoom(0.8)}>−</button>
     <button type="button" class="icon-btn" onclick={() => (userScale = undefined)}>{fixedScale ? '1:1' : 'Fit'}</button>
     <button type="button" class="icon-btn" aria-label="Zoom in" onclick={() => zoom(1.25)}>+</button>

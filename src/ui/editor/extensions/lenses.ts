@@ -1,6 +1,5 @@
 // Draws lenses after the end of their line. Monaco's CodeLens would add rows, which move the text as they come and go.
 
-import { groupBy } from '../../../lib/group-by.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import { lineEdits } from '../monaco/ranges.ts';
 import type { Lens } from './extension.ts';
@@ -85,7 +84,7 @@ export function showLenses(editor: monaco.editor.IStandaloneCodeEditor): monaco.
       );
     const all = (model && lensesOf.get(model)) ?? [];
     const visible = all.filter(({ line }) => isVisible(line));
-    const byLine = groupBy(visible, ({ line }) => line);
+    const byLine = Map.groupBy(visible, ({ line }) => line);
     for (const [line, row] of rows) {
       if (byLine.has(line)) continue;
       editor.removeContentWidget(row);

@@ -64,9 +64,7 @@
 </script>
 
 <div
-  class="tabs"
-  class:fade-left={clipped.left}
-  class:fade-right={clipped.right}
+  class={['tabs', { 'fade-left': clipped.left, 'fade-right': clipped.right }]}
   {onscroll}
   bind:this={strip}
   bind:clientWidth={width}
@@ -90,11 +88,10 @@
         />
       {/await}
     {:else}
-      {@const changed = files.changedSinceApplied(name)}
+      {const changed = $derived(files.changedSinceApplied(name))}
       <button
-        class="text-muted hstack"
+        class={['text-muted hstack', { preview: name === preview }]}
         type="button"
-        class:preview={name === preview}
         role="tab"
         translate="no"
         aria-label={changed ? `${name} (changed since it was applied)` : name}

@@ -78,7 +78,7 @@
   <div class="matches">
     <div {id} role="listbox" aria-label="Matching files">
       {#each matches as { target, indexes }, at (target)}
-        {@const start = target.lastIndexOf('/') + 1}
+        {const start = $derived(target.lastIndexOf('/') + 1)}
         <button
           type="button"
           id="{id}-{at}"

@@ -140,11 +140,11 @@
   </Menu>
 </div>
 <project.dialog {files} onclose={() => (project.dialog = undefined)} />
-<div class="body fill-height" class:vstack={isStacked} bind:this={body} bind:clientWidth={width}>
+<div class={['body fill-height', { vstack: isStacked }]} bind:this={body} bind:clientWidth={width}>
   {#if project.view}<project.sideBar {project} {isStacked} />{/if}
   <div class="body vstack fill-height">
     {#if project.notice}
-      {@const { text, undo } = project.notice}
+      {const { text, undo } = $derived(project.notice)}
       <p class="notice sized hstack" role="status">
         <span>{text}</span>
         {#if undo}<button type="button" class="link-btn" onclick={() => project.run(undo)}>Undo</button>{/if}

@@ -144,8 +144,7 @@
 </script>
 
 <div
-  class="tree fill-height"
-  class:receives={dropFolder === home}
+  class={['tree fill-height', { receives: dropFolder === home }]}
   role="tree"
   aria-label="Project files"
   aria-multiselectable="true"
@@ -169,20 +168,20 @@
   <!-- The space after the last row stands for the home directory. -->
   <div class="rows" translate="no" style:height="{(rows.length + 1) * rowHeight}px">
     {#each rendered as { path, label, isFolder, level, position, siblings, index } (path)}
-      {@const isExpanded = isFolder ? explorer.expanded.has(path) : undefined}
+      {const isExpanded = $derived(isFolder ? explorer.expanded.has(path) : undefined)}
       <!-- biome-ignore lint/a11y/useFocusableInteractive: the tree keeps the focus and sets aria-activedescendant -->
       <div
         id="{id}-{index}"
-        class="row hstack"
+        class={[
+          'row hstack',
+          { active: index === active, cut: cut.has(path), receives: dropFolder && isWithin(path, dropFolder) },
+        ]}
         role="treeitem"
         aria-level={level}
         aria-posinset={position}
         aria-setsize={siblings}
         aria-expanded={isExpanded}
         aria-selected={explorer.selection.has(path)}
-        class:active={index === active}
-        class:cut={cut.has(path)}
-        class:receives={dropFolder && isWithin(path, dropFolder)}
         style:top="{index * rowHeight}px"
         style:height="{rowHeight}px"
         style:--indent="min({(level - 1) * 12}px, 40%)"

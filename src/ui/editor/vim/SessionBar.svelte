@@ -85,7 +85,7 @@
       <p role="status" aria-label="Editor status">
         {#if wanted}<b>{vim ? mode : 'Loading…'}{session.modified ? ' [+]' : ''}</b>{/if}
         {#if session.message}
-          <span class:error={session.message.isError}>{session.message.text}</span>
+          <span class={{ error: session.message.isError }}>{session.message.text}</span>
         {:else if vim}
           <span class="text-muted">
             {mode === 'NORMAL' ? 'i insert · :wq save · :q! discard' : 'Esc, then :wq to save and quit'}

@@ -127,7 +127,7 @@ export function attachVim(
   adapter.ensureFinalNewline();
   adapter.on('vim-mode-change', () =>
     queueMicrotask(() => {
-      container.classList.toggle('vim-uses-escape', modeOf(adapter) !== 'NORMAL');
+      container.toggleAttribute('data-vim-uses-escape', modeOf(adapter) !== 'NORMAL');
       onMode(modeOf(adapter));
     }),
   );
@@ -149,7 +149,7 @@ export function attachVim(
     },
     dispose() {
       listeners.abort();
-      container.classList.remove('vim-uses-escape');
+      container.removeAttribute('data-vim-uses-escape');
       Vim.leaveVimMode(cm);
       adapter.dispose();
       promptHost.replaceChildren();

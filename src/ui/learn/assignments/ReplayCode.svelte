@@ -19,7 +19,7 @@
   let shown = $derived(stack[0]);
 </script>
 
-<section class="vstack" class:violation={isViolation} aria-label="Code">
+<section class={['vstack', { violation: isViolation }]} aria-label="Code">
   {#if row}
     <p class="step">
       {#if isViolation}<b class="text-error">Offending call:</b>{/if}

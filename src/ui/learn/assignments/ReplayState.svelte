@@ -71,7 +71,7 @@
   });
 </script>
 
-<div class="state vstack" class:violation={isViolation}>
+<div class={['state vstack', { violation: isViolation }]}>
   <section
     class="graph vstack fill-height"
     aria-label="Object graph"
@@ -103,11 +103,11 @@
     </section>
   {/if}
 </div>
-<section class="details vstack" class:violation={isViolation} aria-label={selected ? 'Selected object' : 'Log'}>
+<section class={['details vstack', { violation: isViolation }]} aria-label={selected ? 'Selected object' : 'Log'}>
   <h3 class="hstack">
     <span class="truncate fill-width">
       {#if selected}
-        {@const isDeleted = culprit?.deleted && object === culprit.object}
+        {const isDeleted = $derived(culprit?.deleted && object === culprit.object)}
         <span translate="no">{object?.kind ?? selected.kind} {selected.name}</span>{isDeleted
           ? ', before it was deleted'
           : ''}
@@ -120,7 +120,7 @@
     {/if}
   </h3>
   {#if object}
-    {@const [before, marked, after] = yamlAround(object, field)}
+    {const [before, marked, after] = $derived(yamlAround(object, field))}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre class="mono scroll fill-height" tabindex="0" translate="no"><HighlightedYaml
         text={before}

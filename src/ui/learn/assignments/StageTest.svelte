@@ -86,7 +86,9 @@
       {/each}
     </div>
     {#if outcome}
-      {@const hasReplay = outcome.failure ? outcome.failure.reason.kind !== 'compile' : outcome.seed !== undefined}
+      {const hasReplay = $derived(
+        outcome.failure ? outcome.failure.reason.kind !== 'compile' : outcome.seed !== undefined,
+      )}
       {#if hasReplay}
         <p class="wrap-row">
           <button

@@ -98,11 +98,11 @@
         </thead>
         <tbody>
           {#each run.entries as entry (entry)}
-            {@const { name, file, assignment, problem, grades } = entry}
+            {const { name, file, assignment, problem, grades } = $derived(entry)}
             <tr>
               <th scope="row" translate="no">{name}<small>{file}</small></th>
               <td translate="no">{assignment}</td>
-              <td class="count" class:done={grades && stagesPassed(grades) === grades.length}>
+              <td class={['count', { done: grades && stagesPassed(grades) === grades.length }]}>
                 {grades ? `${stagesPassed(grades)} of ${grades.length}` : ''}
               </td>
               <td class="details">
@@ -110,7 +110,7 @@
                   {#if failure}<p><b><code translate="no">{stage}</code></b> {failure}</p>{/if}
                   {#if scores.length > 0}<p><b><code translate="no">{stage}</code></b> {formatScores(scores)}</p>{/if}
                 {:else}
-                  <p class:text-error={problem}>
+                  <p class={{ 'text-error': problem }}>
                     {problem || (run.current?.entry === entry ? run.current.progress : 'Not tested yet.')}
                   </p>
                 {/each}

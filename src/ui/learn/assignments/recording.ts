@@ -8,7 +8,6 @@ import type { Row } from '../../../explain/sequence/rows.ts';
 import { type Detail, wholeTrace } from '../../../explain/sequence/selection.ts';
 import { buildSequence, type Sequence } from '../../../explain/sequence/sequence.ts';
 import { TraceIndex } from '../../../explain/sequence/trace-index.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { objectKey } from '../../../manifests/object.ts';
 import type { TraceEvent } from '../../../trace/event.ts';
 import { describeIntents } from '../../../trace/intent-text.ts';
@@ -138,7 +137,7 @@ export class Recording {
     }
     const culprit = this.culprit?.object;
     if (culprit && position === this.violation) stored.set(idOf(objectKey(culprit)), culprit);
-    return groupBy([...stored.values()], qualifiedKind);
+    return Map.groupBy([...stored.values()], qualifiedKind);
   }
 
   /** The state outside the cluster. At the violation, `marked` is the culprit's line, even if that has been deleted. */

@@ -65,7 +65,7 @@
         <tr>
           <th
             scope="row"
-            class:quiet={student.quiet}
+            class={{ quiet: student.quiet }}
             title={student.quiet ? 'No update from this student for several minutes' : undefined}
           >
             <bdi translate="no">{student.name}</bdi>
@@ -88,10 +88,10 @@
             </td>
           {/if}
           {#each lessons as lesson (lesson.id)}
-            {@const result = student.results[lesson.id]}
+            {const result = $derived(student.results[lesson.id])}
             {#if result}
-              {@const isDone = result.passed === result.tasks}
-              <td class:done={isDone}>
+              {const isDone = $derived(result.passed === result.tasks)}
+              <td class={{ done: isDone }}>
                 {result.passed}/{result.tasks}
                 {#if isDone}<Icon name="check" size={12} />{/if}
                 <small>

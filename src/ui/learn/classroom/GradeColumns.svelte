@@ -19,7 +19,7 @@
   </div>
   <ul class="scroll">
     {#each sheet.columns as { id, title } (id)}
-      {@const gradeCount = sheet.rows.filter(({ grades }) => grades.has(id)).length}
+      {const gradeCount = $derived(sheet.rows.filter(({ grades }) => grades.has(id)).length)}
       <li>
         <label>
           <input type="checkbox" bind:checked={() => !omitted.includes(id), (isChosen) => choose(id, isChosen)} />

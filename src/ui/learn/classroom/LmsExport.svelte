@@ -148,8 +148,7 @@
       <div class="wrap-row">
         <button
           type="button"
-          class="btn"
-          class:primary={!obstacle}
+          class={['btn', { primary: !obstacle }]}
           aria-disabled={obstacle !== ''}
           aria-describedby="lms-export-state"
           onclick={save}

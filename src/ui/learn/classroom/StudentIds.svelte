@@ -134,8 +134,7 @@
     {#if entries}
       <button
         type="button"
-        class="btn"
-        class:primary={certain.length > 0}
+        class={['btn', { primary: certain.length > 0 }]}
         aria-disabled={certain.length === 0}
         onclick={fillIn}
       >
@@ -156,7 +155,7 @@
     </thead>
     <tbody>
       {#each shownRows as row (row.key)}
-        {@const match = matches.get(row.key)}
+        {const match = $derived(matches.get(row.key))}
         <StudentIdRow
           label={row.label}
           files={row.files ?? []}

@@ -66,7 +66,7 @@
 {#if isRendered}
   {#await import('../../../lessons/render/handout.ts') then { renderHandout }}
     {#key name}
-      {@const blocks = [{ html: renderHandout(name, text ?? '', files) }]}
+      {const blocks = $derived([{ html: renderHandout(name, text ?? '', files) }])}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <section class="scroll fill-height" tabindex="0" aria-label={name} {@attach attach}>
         <div class="page sized">

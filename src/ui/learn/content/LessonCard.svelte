@@ -36,7 +36,7 @@
 
 <button
   type="button"
-  class:compact
+  class={{ compact }}
   aria-current={isOpen || undefined}
   title={compact ? `${lesson.summary} ${buildsOn}`.trim() : undefined}
   onclick={() => session.open(lesson.id)}

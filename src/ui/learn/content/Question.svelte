@@ -84,16 +84,19 @@
   }
 </script>
 
-<fieldset bind:this={fieldset} class:settled={settled || revealed} aria-labelledby="{group}-kind {group}-ask">
+<fieldset bind:this={fieldset} class={{ settled: settled || revealed }} aria-labelledby="{group}-kind {group}-ask">
   <legend id="{group}-kind">{legends[kind]}{isMultiple ? ': select all that apply' : ''}</legend>
   <p class="ask" id="{group}-ask">{@html question.ask}</p>
   {#each order as i (identity + i)}
-    {@const isRight = choices[i]?.right && explained}
-    {@const isWrong = settled && checked.includes(i) && !choices[i]?.right}
-    {@const feedback = settled && checked.includes(i) ? choices[i]?.feedback : undefined}
-    {@const descriptions = [(isRight || isWrong) && `${group}-mark-${i}`, feedback && `${group}-feedback-${i}`]}
+    {const isRight = $derived(choices[i]?.right && explained)}
+    {const isWrong = $derived(settled && checked.includes(i) && !choices[i]?.right)}
+    {const feedback = $derived(settled && checked.includes(i) ? choices[i]?.feedback : undefined)}
+    {const descriptions = $derived([
+      (isRight || isWrong) && `${group}-mark-${i}`,
+      feedback && `${group}-feedback-${i}`,
+    ])}
     <!-- biome-ignore lint/a11y/noLabelWithoutControl: the label text is in the sanitised HTML -->
-    <label class:right={isRight} class:wrong={isWrong}>
+    <label class={{ right: isRight, wrong: isWrong }}>
       <input
         type={isMultiple ? 'checkbox' : 'radio'}
         name={group}

@@ -75,7 +75,7 @@
   {#each shown as block, i (i)}
     {#if 'html' in block}
       <!-- sanitised by src/lessons/render/markdown.ts -->
-      {#key block.html}<div use:layOutCommands use:markApiTables>{@html block.html}</div>{/key}
+      {#key block.html}<div {@attach layOutCommands} {@attach markApiTables}>{@html block.html}</div>{/key}
     {:else}
       <Question
         question={block.question}

@@ -7,7 +7,6 @@
   import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../../lessons/exams/result.ts';
   import { messageOf } from '../../../lib/errors.ts';
-  import { groupBy } from '../../../lib/group-by.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { passFocusOn } from '../../common/preserve-focus.ts';
@@ -48,12 +47,12 @@
 </script>
 
 {#snippet row({ id, paper, result }: ListedResult, title: string)}
-  {@const score = scoreOf(result.tasks)}
+  {const score = $derived(scoreOf(result.tasks))}
   <li class="paper wrap-row">
     <button type="button" class="link-btn" onclick={() => session.openExam(`exam/result/${id}`)}>
       {#if isPractice(paper)}{title}{:else}<PaperTitle {paper} />{/if}
     </button>
-    <b class:passed={score >= passMark}>{score}%, {score >= passMark ? 'passed' : 'not passed'}</b>
+    <b class={{ passed: score >= passMark }}>{score}%, {score >= passMark ? 'passed' : 'not passed'}</b>
     {#if result.extraTime}<span class="text-secondary">{extraTimeLabel(result.extraTime)}</span>{/if}
     <span class="text-muted">{new Date(result.ended).toLocaleDateString()}</span>
     <button
@@ -78,7 +77,7 @@
   </div>
   <div class="cards">
     {#each offers as { exam, inCourse, sets } (exam)}
-      {@const { title } = curricula[exam]}
+      {const { title } = $derived(curricula[exam])}
       <Panel {title}>
         <p>{audiences[exam]} {course.examTasks ? 'With tasks chosen for this course.' : '16 tasks in two hours.'}</p>
         <p class="wrap-row">
@@ -115,22 +114,28 @@
     {/each}
   </div>
   {#if listed}
-    {@const exam = listed}
+    {const exam = $derived(listed)}
     {#await loadBank(session.imports.all)}
       <p>Loading…</p>
     {:then bank}
-      {@const tasks = groupBy(
-        bank.filter(({ id }) => course.exams.includes(exam) || id.startsWith(importedTasks)),
-        ({ domains }) => domains[exam] ?? '',
+      {const tasks = $derived(
+        Map.groupBy(
+          bank.filter(({ id }) => course.exams.includes(exam) || id.startsWith(importedTasks)),
+          ({ domains }) => domains[exam] ?? '',
+        ),
       )}
-      {@const domainsWithTasks = Object.entries(curricula[exam].domains).filter(([domain]) => tasks.has(domain))}
+      {const domainsWithTasks = $derived(
+        Object.entries(curricula[exam].domains).filter(([domain]) => tasks.has(domain)),
+      )}
       <h3 tabindex="-1" {@attach reveal}>Choose a {curricula[exam].title} task</h3>
       <div class="domains">
         {#each domainsWithTasks as [domain, { title, weight }] (domain)}
           <Panel title="{title} ({weight}%)">
             <ul>
               {#each tasks.get(domain) as { id, title: name, summary, language } (id)}
-                {@const last = practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result}
+                {const last = $derived(
+                  practised.find(({ paper }) => paper.exam === exam && paper.selection === id)?.result,
+                )}
                 <li>
                   <button
                     type="button"

@@ -53,8 +53,8 @@
   {#await drawing}
     <p>Loading…</p>
   {:then { tasks, hollowTasks, origins }}
-    {@const source = Object.values(origins)[0]?.source}
-    {@const needLinux = tasks.length - hollowTasks.length}
+    {const source = $derived(Object.values(origins)[0]?.source)}
+    {const needLinux = $derived(tasks.length - hollowTasks.length)}
     {#if isPractice(paper)}
       <h3 tabindex="-1" {@attach (heading) => void focusHeading(heading)} {...tasks[0]?.language}>{tasks[0]?.title}</h3>
       <p {...tasks[0]?.language}>{tasks[0]?.summary}</p>
@@ -67,7 +67,7 @@
         </li>
       </ul>
     {:else}
-      {@const minutes = withExtraTime(minutesFor(tasks.length), extraTime)}
+      {const minutes = $derived(withExtraTime(minutesFor(tasks.length), extraTime))}
       <h3 tabindex="-1" {@attach (heading) => void focusHeading(heading)}>
         {counted(tasks.length, 'task')}
         {extraTime === 'untimed' ? 'without a time limit' : `in ${minutes} minutes`}
@@ -115,7 +115,7 @@
       </p>
     {/if}
     {#if unfinished}
-      {@const timing = extraTimeLabel(readExtraTime(storedSitting(unfinished).extraTime))}
+      {const timing = $derived(extraTimeLabel(readExtraTime(storedSitting(unfinished).extraTime)))}
       <p>You have started this paper ({timing}) and not finished it. “Continue” does not change its time limit.</p>
     {/if}
     {#if error}<SandboxError {error} />{/if}
@@ -127,7 +127,7 @@
       <button type="button" class="btn primary" disabled={isBusy} onclick={() => enter(unfinished.id)}>Continue</button>
     {/if}
     {#await drawing then}
-      <button type="button" class="btn" class:primary={!unfinished} disabled={isBusy} onclick={() => enter()}>
+      <button type="button" class={['btn', { primary: !unfinished }]} disabled={isBusy} onclick={() => enter()}>
         Start in a new cluster
       </button>
     {:catch}

@@ -70,11 +70,11 @@
 </script>
 
 {#snippet review(task: TaskResult)}
-  {@const language = languageOf(task)}
+  {const language = $derived(languageOf(task))}
   <ul aria-label="Criteria">
     {#each task.marks as { title, passed, points, found }, i (i)}
       <li class="mark">
-        <span class:passed class:text-error={!passed} role="img" aria-label={passed ? 'Passed' : 'Failed'}>
+        <span class={{ passed, 'text-error': !passed }} role="img" aria-label={passed ? 'Passed' : 'Failed'}>
           <Icon name={passed ? 'check' : 'close'} size={14} />
         </span>
         <!-- sanitised by src/lessons/render/markdown.ts -->
@@ -97,7 +97,7 @@
     </details>
   {/if}
   {#await lessons then all}
-    {@const lesson = lessonToRevisit(task, all)}
+    {const lesson = $derived(lessonToRevisit(task, all))}
     {#if lesson}
       <p>
         Lesson to revisit: <button type="button" class="link-btn" onclick={() => session.open(lesson.id)}>
@@ -115,7 +115,7 @@
       <span {...languageOf(result.tasks[0])}>{result.tasks[0]?.title}</span>: {score}%
     </h3>
   {:else}
-    <h3 class="score" class:passed={score >= passMark} tabindex="-1" {@attach presentScore}>
+    <h3 class={['score', { passed: score >= passMark }]} tabindex="-1" {@attach presentScore}>
       {score}%: {score >= passMark ? 'passed' : 'not passed'}
     </h3>
     <p class="text-secondary">
@@ -139,14 +139,14 @@
     </table>
     <div>
       {#each result.tasks as task, i (i)}
-        {@const { earned, total } = pointsOf(task.marks)}
+        {const { earned, total } = $derived(pointsOf(task.marks))}
         <details class="task">
           <summary class="hstack">
             <Icon name="chevron" size={12} /><span class="fill-width">
               {i + 1}. <span {...languageOf(task)}>{task.title}</span>
             </span>
             <span class="text-muted">weight {roundedWeights(result.tasks)[i]}%</span>
-            <b class:passed={earned === total} class:text-error={earned === 0}>{earned}/{total}</b>
+            <b class={{ passed: earned === total, 'text-error': earned === 0 }}>{earned}/{total}</b>
           </summary>
           <div class="review">{@render review(task)}</div>
         </details>

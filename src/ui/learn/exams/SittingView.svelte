@@ -127,7 +127,12 @@
         <span class="text-caption">{sitting.isTimed ? extraTimeLabel(extraTime) : 'Untimed'}</span>
       {/if}
       {#if sitting.isTimed}
-        <span class="timer mono" class:running-out={isRunningOut} role="timer" aria-live="off" aria-label="Time left">
+        <span
+          class={['timer mono', { 'running-out': isRunningOut }]}
+          role="timer"
+          aria-live="off"
+          aria-label="Time left"
+        >
           {ended ? 'Ended' : timeLeft}
         </span>
       {/if}
@@ -144,10 +149,10 @@
     {:else}
       <nav aria-label="Tasks">
         {#each weights as weight, i (i)}
-          {@const isFlagged = flagged.includes(i)}
+          {const isFlagged = $derived(flagged.includes(i))}
           <button
             type="button"
-            class:flagged={isFlagged}
+            class={{ flagged: isFlagged }}
             aria-current={i === current ? 'step' : undefined}
             onclick={() => select(i)}
           >
@@ -165,8 +170,7 @@
         <span class="text-secondary fill-width">Weight {weights[sitting.tasks.indexOf(task)]}%</span>
         <button
           type="button"
-          class="btn"
-          class:flagged={flagged.includes(current)}
+          class={['btn', { flagged: flagged.includes(current) }]}
           aria-pressed={flagged.includes(current)}
           onclick={() => sitting.toggleFlag(current)}
         >

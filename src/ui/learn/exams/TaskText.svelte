@@ -51,7 +51,7 @@
   }
 </script>
 
-<div class:inert={!runnable} {@attach (element) => on(element, 'click', onClick)}>
+<div class={{ inert: !runnable }} {@attach (element) => on(element, 'click', onClick)}>
   <StepText {session} step={{ blocks: [{ html }], tasks: [] }} />
 </div>
 

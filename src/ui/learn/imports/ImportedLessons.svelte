@@ -48,7 +48,7 @@
             placeholder="https://github.com/…"
             aria-label="Lessons URL"
           />
-          <button type="submit" class="btn" class:primary={imports.address !== ''} disabled={importer.busy}>
+          <button type="submit" class={['btn', { primary: imports.address !== '' }]} disabled={importer.busy}>
             {importer.busy ? 'Opening…' : 'Open URL'}
           </button>
         </span>

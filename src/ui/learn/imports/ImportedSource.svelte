@@ -22,7 +22,7 @@
 </script>
 
 {#if parsed}
-  {@const { lessons, errors, examTasks = 0 } = parsed}
+  {const { lessons, errors, examTasks = 0 } = $derived(parsed)}
   <p class="from wrap-row">
     <span>From <strong translate="no">{source}</strong></span>
     {#if records.length > 1}
@@ -46,7 +46,7 @@
   {/if}
   <ul class="cards" aria-label="From {source}">
     {#each records as record (record.id)}
-      {@const lesson = lessons.find(({ id }) => id === record.id)}
+      {const lesson = $derived(lessons.find(({ id }) => id === record.id))}
       <li>
         <div class="fill-width" id="imported-{record.id}">
           {#if lesson}

@@ -16,7 +16,7 @@
 </script>
 
 {#if target}
-  {@const { kind, id, title, detail, recap } = target}
+  {const { kind, id, title, detail, recap } = $derived(target)}
   <section class="wrap-row" aria-label={wording[kind].label}>
     <div>
       <p class="label">{wording[kind].label}</p>

@@ -2,7 +2,6 @@
 <script lang="ts">
   import { entryFileOf } from '../../../lessons/courses/entry-file.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
-  import { groupBy } from '../../../lib/group-by.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
@@ -15,7 +14,7 @@
   const names = $derived(Object.keys(course.files).filter((name) => files.exists(name)));
   const first = $derived(entryFileOf(names));
   /** The files of each top-level folder, and each top-level file by itself. */
-  const entries = $derived([...groupBy(names, (name) => name.replace(/\/.*/, '/'))]);
+  const entries = $derived([...Map.groupBy(names, (name) => name.replace(/\/.*/, '/'))]);
 
   function open(name: string | undefined) {
     if (name) files.show(name);
@@ -29,7 +28,7 @@
   {#if entries.length > 1}
     <ul>
       {#each entries as [label, members] (label)}
-        {@const isFolder = label.endsWith('/')}
+        {const isFolder = $derived(label.endsWith('/'))}
         <li>
           <button type="button" class="entry hstack" onclick={() => open(entryFileOf(members))}>
             <Icon name={isFolder ? 'folder' : 'file'} /><span class="name" translate="no">{label}</span>

@@ -5,7 +5,6 @@
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
   import type { PathName } from '../../../lessons/format/format.ts';
   import { lessonsOn, noteOn, paths } from '../../../lessons/paths.ts';
-  import { groupBy } from '../../../lib/group-by.ts';
   import { counted } from '../../common/counted.ts';
   import Membership from '../classroom/Membership.svelte';
   import LessonCard from '../content/LessonCard.svelte';
@@ -108,8 +107,8 @@
     </ul>
   </Panel>
 {:else}
-  <div class:compact>
-    {#each groupBy(found, ({ part }) => part) as [part, members] (part)}
+  <div class={{ compact }}>
+    {#each Map.groupBy(found, ({ part }) => part) as [part, members] (part)}
       <div class="part">
         <Panel title={part || 'More lessons'} language={languageOf(part)}>
           <ul>

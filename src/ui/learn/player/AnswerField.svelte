@@ -49,7 +49,7 @@
   />
   {#if !passed}<button type="submit" class="btn">Check</button>{/if}
   <!-- A right answer is announced as a passed task. -->
-  <p role="status" class:wrong={isWrong} class:visually-hidden={passed}>
+  <p role="status" class={{ wrong: isWrong, 'visually-hidden': passed }}>
     <NamedText text={status} />
   </p>
 </form>

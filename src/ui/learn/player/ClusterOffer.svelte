@@ -50,7 +50,7 @@
       {#if scenario.installers.length > 0}
         <h3>Installers that work differently here</h3>
         {#each scenario.installers as text (text)}
-          {@const colon = text.indexOf(':') + 1}
+          {const colon = $derived(text.indexOf(':') + 1)}
           <p><strong translate="no">{text.slice(0, colon)}</strong>{text.slice(colon)}</p>
         {/each}
       {/if}
@@ -102,8 +102,7 @@
     {/if}
     <button
       type="button"
-      class="btn"
-      class:primary={!former}
+      class={['btn', { primary: !former }]}
       disabled={session.isBusy}
       onclick={() => session.createSandbox()}
     >

@@ -44,7 +44,7 @@
   {#if unanswered}<p>This step has {counted(unanswered, 'unanswered question')} above.</p>{/if}
   {#await following then { next, endOf }}
     {#if next}
-      <button type="button" class="btn next" class:primary={!unanswered} onclick={() => session.open(next.id)}>
+      <button type="button" class={['btn next', { primary: !unanswered }]} onclick={() => session.open(next.id)}>
         <span>Next lesson: <span {...next.language}>{next.title}</span></span>
       </button>
     {:else if endOf}

@@ -27,16 +27,20 @@
   <button type="button" class="btn" disabled={view.step === 0} onclick={() => session.goTo(view.step - 1)}>Back</button>
   <button
     type="button"
-    class="btn"
-    class:primary={complete && !paused}
+    class={['btn', { primary: complete && !paused }]}
     disabled={view.step === view.steps.length - 1}
     onclick={() => session.goTo(view.step + 1)}
   >
     Next
   </button>
   {#if step && step.tasks.length > 0}
-    {@const passed = step.tasks.filter(({ state }) => state === 'passed').length}
-    <button type="button" class="link-btn count hstack" class:complete title="Scroll to the tasks" onclick={goToTasks}>
+    {const passed = $derived(step.tasks.filter(({ state }) => state === 'passed').length)}
+    <button
+      type="button"
+      class={['link-btn count hstack', { complete }]}
+      title="Scroll to the tasks"
+      onclick={goToTasks}
+    >
       <Icon name={complete ? 'check' : 'down'} size={12} />Tasks {passed}/{step.tasks.length}
     </button>
   {/if}

@@ -35,7 +35,7 @@
   {#each view.steps as each, i (i)}
     <button
       type="button"
-      class:done={isStepDone(view, i)}
+      class={{ done: isStepDone(view, i) }}
       aria-current={view.step === i ? 'step' : undefined}
       aria-label="Step {i + 1}: {each.title}{isStepDone(view, i) ? ' (done)' : ''}"
       title={each.title}

@@ -170,7 +170,7 @@
     {/if}
   </div>
 {:else}
-  <div class="lesson sized" class:large={presenter.on} class:pins={pinsTask || isPredicting}>
+  <div class={['lesson sized', { large: presenter.on, pins: pinsTask || isPredicting }]}>
     <LessonHeader {session} {view} {presenter} />
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <section
@@ -233,7 +233,7 @@
           {#key position}<Tasks {session} {view} {step} pins={pinsTask} {isBelow} />{/key}
         {/if}
         {#if view.step === view.steps.length - 1}
-          {@const unfinished = view.steps.findIndex((each) => !tasksPassed(each))}
+          {const unfinished = $derived(view.steps.findIndex((each) => !tasksPassed(each)))}
           {#if view.state === 'done'}
             <Completion {session} {view} />
           {:else if unfinished >= 0 && unfinished < view.step}

@@ -21,7 +21,7 @@
 </script>
 
 {#if tasks.length > 0}
-  <button type="button" class="hstack" class:done={!open} onclick={() => layout.show('lesson')}>
+  <button type="button" class={['hstack', { done: !open }]} onclick={() => layout.show('lesson')}>
     <Icon name={open ? 'book' : 'check'} size={14} />
     <span>
       {#if open}

@@ -60,7 +60,7 @@
       </li>
     {/each}
     {#each showsAll ? attempts : attempts.slice(0, 1) as { sandbox, progress }, index (sandbox.id)}
-      {@const passed = tasks > 0 ? `${progress.passed.length} of ${tasks} tasks, ` : ''}
+      {const passed = $derived(tasks > 0 ? `${progress.passed.length} of ${tasks} tasks, ` : '')}
       <li>
         {index === 0 ? 'Last' : 'Earlier'} attempt: {passed}{opened(sandbox)}.
         {@render bringBack(sandbox)}

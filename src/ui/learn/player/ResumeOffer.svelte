@@ -28,7 +28,7 @@
         Return to that sandbox
       </button>
     {/if}
-    <button type="button" class="btn" class:primary={!sandbox} onclick={() => session.resume()}>Continue here</button>
+    <button type="button" class={['btn', { primary: !sandbox }]} onclick={() => session.resume()}>Continue here</button>
     <button type="button" class="btn" onclick={() => session.close()}>Cancel</button>
   </div>
 </section>

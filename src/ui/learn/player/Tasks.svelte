@@ -27,7 +27,7 @@
   const { editorState } = useFeatures();
 
   /** How many hints are shown, by task. */
-  let opened = $state<Record<string, number>>({});
+  const opened = $state<Record<string, number>>({});
   const attemptsBeforeHint = 2;
   const passedTaskDelayMs = 2000;
   // an answer field shows the check's message itself
@@ -65,16 +65,16 @@
   }
 </script>
 
-<ul class="tasks" class:floats={isBelow} aria-label="Tasks">
+<ul class={['tasks', { floats: isBelow }]} aria-label="Tasks">
   {#each step.tasks as task (task.id)}
-    {@const hints = hintsOf(task)}
-    {@const isPinned = pins && task.id === current}
-    {@const shown = Math.min(shownOf(task), hints.length)}
+    {const hints = $derived(hintsOf(task))}
+    {const isPinned = $derived(pins && task.id === current)}
+    {const shown = $derived(Math.min(shownOf(task), hints.length))}
     <li
-      class="outlined"
-      class:right-to-left={view.language?.dir === 'rtl'}
-      class:pinned={isPinned}
-      class:passed={task.state === 'passed'}
+      class={[
+        'outlined',
+        { 'right-to-left': view.language?.dir === 'rtl', pinned: isPinned, passed: task.state === 'passed' },
+      ]}
       {@attach keepInView}
       {@attach isPinned ? publishHeight : undefined}
     >

@@ -29,7 +29,7 @@
       {running ? 'Stop' : 'Check'}
     </button>
   {/if}
-  <p role="status" class:failed={result?.problem}>
+  <p role="status" class={{ failed: result?.problem }}>
     {status}
   </p>
 </div>

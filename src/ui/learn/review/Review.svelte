@@ -58,7 +58,7 @@
       {/await}
     {/key}
   {:else}
-    {@const { items: more, nextDay } = planReview(lessons)}
+    {const { items: more, nextDay } = $derived(planReview(lessons))}
     <p role="status">
       {items.length > 0 ? 'You have finished this review.' : 'There is nothing to review now.'}
       {#if nextDay}Your next review is on {nextDay}.{/if}

@@ -47,13 +47,13 @@
     {:else if card.question}
       <!-- The ID orders the choices, so that their position is no cue. -->
       {@render text({ question: { ...card.question, id: `${item.result?.reviews}`, kind: 'review', chosen } })}
-      <button type="button" class="btn" class:primary={chosen !== undefined} onclick={onnext}>
+      <button type="button" class={['btn', { primary: chosen !== undefined }]} onclick={onnext}>
         {chosen === undefined ? 'Skip' : 'Next'}
       </button>
     {/if}
   </div>
   {#if card.context}
-    <details class:first={card.needsContext} open={card.needsContext}>
+    <details class={{ first: card.needsContext }} open={card.needsContext}>
       <summary>Text from the lesson</summary>
       {@render text({ html: card.context })}
     </details>

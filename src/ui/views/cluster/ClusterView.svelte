@@ -212,9 +212,9 @@
         style:--nodes={hasRacks ? 1 : Math.ceil(nodeNames.length / rows)}
         style:--rows={rows}
       >
-        <div class="queue vstack" class:busy={waiting.blocks.length > 0}>
+        <div class={['queue vstack', { busy: waiting.blocks.length > 0 }]}>
           <h3 class="text-caption">Unscheduled</h3>
-          <div class="berths wrap-row" class:dense={places.detail !== 'blocks'}>
+          <div class={['berths wrap-row', { dense: places.detail !== 'blocks' }]}>
             <PodField
               place={waiting}
               most={6}

@@ -58,7 +58,7 @@
   <div class="group server vstack">
     <h3 class="text-caption">{@render term('API server')}</h3>
     {#each withRole('kube-apiserver') as process (process.name)}
-      {@const thin = withRole('kube-apiserver').length > 1}
+      {const thin = $derived(withRole('kube-apiserver').length > 1)}
       <ProcessCard
         {process}
         {geometry}
@@ -71,14 +71,14 @@
   <div class="group loops vstack">
     <h3 class="text-caption">{@render term('Controller managers')}</h3>
     {#each withRole('kube-controller-manager') as process, i (process.name)}
-      {@const note = leaderNote('kube-controller-manager', process.name)}
+      {const note = $derived(leaderNote('kube-controller-manager', process.name))}
       <ProcessCard {process} {geometry} thin label="manager-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>
   <div class="group loops vstack">
     <h3 class="text-caption">{@render term('Schedulers')}</h3>
     {#each withRole('kube-scheduler') as process, i (process.name)}
-      {@const note = leaderNote('kube-scheduler', process.name)}
+      {const note = $derived(leaderNote('kube-scheduler', process.name))}
       <ProcessCard {process} {geometry} thin label="scheduler-{i + 1}" leads={note === 'leader'} {note} />
     {/each}
   </div>

@@ -95,7 +95,7 @@
   </canvas>
   <ul class="wrap-row text-caption">
     {#each tones as tone (tone)}
-      {@const count = toneCounts(blocks.filter(({ view }) => view.tone === tone))}
+      {const count = $derived(toneCounts(blocks.filter(({ view }) => view.tone === tone)))}
       {#if count}
         <li class="hstack">
           <svg viewBox="0 0 1 1" style:fill="var(--{tokenOf(tone)})" aria-hidden="true">

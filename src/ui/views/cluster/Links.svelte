@@ -173,11 +173,7 @@
 <svg width={geometry.width} height={geometry.height} aria-hidden="true">
   {#each wires as wire (wire.key)}
     <path
-      class="wire"
-      class:down={wire.down}
-      class:strong={wire.strong}
-      class:cut={wire.cut}
-      class:beat={traffic.beats.has(wire.key)}
+      class={['wire', { down: wire.down, strong: wire.strong, cut: wire.cut, beat: traffic.beats.has(wire.key) }]}
       d={wire.d}
     />
     {#if wire.cut}<path class="cross" d="M-4 -4l8 8m0-8l-8 8" style:offset-path="path('{wire.d}')" />{/if}
@@ -200,10 +196,7 @@
   {/each}
   {#each endpointLinks as link (link.key)}
     <path
-      class="thread"
-      class:unready={!link.ready}
-      class:lit={focus?.has(link.pod)}
-      class:dim={focus && !focus.has(link.pod)}
+      class={['thread', { unready: !link.ready, lit: focus?.has(link.pod), dim: focus && !focus.has(link.pod) }]}
       d={link.d}
     />
   {/each}

@@ -58,7 +58,7 @@
   );
 </script>
 
-<div class="dock {tone}" class:busy={traffic.active.has(name)} class:selected class:next>
+<div class={['dock', tone, { busy: traffic.active.has(name), selected, next }]}>
   <button
     type="button"
     class="head"
@@ -80,8 +80,7 @@
     <span class="extras">
       {#if process?.runtime}
         <span
-          class="kind"
-          class:linux={process.runtime !== 'hollow'}
+          class={['kind', { linux: process.runtime !== 'hollow' }]}
           title={process.runtime === 'hollow' ? 'Containers are simulated' : undefined}
         >
           {kinds[process.runtime]}

@@ -32,12 +32,8 @@
 
 <button
   type="button"
-  class="pod {block.view.tone}"
-  class:dim
-  class:lit
+  class={['pod', block.view.tone, { dim, lit, unreachable, pulling: pull }]}
   aria-current={selected}
-  class:unreachable
-  class:pulling={pull}
   style:--pulled={pull && `${pull.percent}%`}
   {title}
   onclick={() => selection.selectObject('Pod', namespace, name)}

@@ -36,7 +36,7 @@
 
 {#if shownDetail === 'blocks'}
   {#each place.blocks as block, i (block.uid)}
-    {@const namespace = block.pod.metadata.namespace ?? ''}
+    {const namespace = $derived(block.pod.metadata.namespace ?? '')}
     <div
       class="slot vstack"
       animate:flip={{ duration: animation.duration }}
@@ -76,13 +76,12 @@
         <strong translate="no">{namespaces ? `${group.namespace}/` : ''}{group.owner}</strong>
         {group.ready}/{group.blocks.length}
       </p>
-      <div class="squares" translate="no" class:unreachable>
+      <div class={['squares', { unreachable }]} translate="no">
         {#each group.blocks as block (block.uid)}
-          {@const { name, namespace } = block.pod.metadata}
+          {const { name, namespace } = $derived(block.pod.metadata)}
           <button
             type="button"
-            class="square {block.view.tone}"
-            class:dim={focus !== undefined && !focus.has(block.key)}
+            class={['square', block.view.tone, { dim: focus !== undefined && !focus.has(block.key) }]}
             aria-current={selected === block.key}
             aria-label="Pod {name} {block.view.word}"
             title={`${name}\n${block.view.word}`}

@@ -34,15 +34,19 @@
 
 <button
   type="button"
-  class="card"
-  class:thin
-  class:cut={up && faults.cutOff.has(process.name)}
-  class:down={process.state === 'killed' || process.state === 'failed'}
-  class:starting={process.state === 'starting' || process.state === 'absent'}
-  class:leads={leads && up}
-  class:busy={doing !== undefined}
+  class={[
+    'card',
+    {
+      thin,
+      cut: up && faults.cutOff.has(process.name),
+      down: process.state === 'killed' || process.state === 'failed',
+      starting: process.state === 'starting' || process.state === 'absent',
+      leads: leads && up,
+      busy: doing !== undefined,
+      next,
+    },
+  ]}
   aria-current={selected}
-  class:next
   onclick={() => selection.select({ type: 'process', name: process.name })}
   {@attach geometry.anchor(process.name)}
 >

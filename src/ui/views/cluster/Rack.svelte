@@ -42,9 +42,7 @@
 </script>
 
 <section
-  class="vstack"
-  class:off={isOff}
-  class:cut={isCut}
+  class={['vstack', { off: isOff, cut: isCut }]}
   style:--columns={Math.min(maxColumns, rack.nodes.length) || 1}
   aria-label="Rack {name}"
 >

@@ -17,7 +17,7 @@
   <div class="racks">
     {#each racks as rack (rack.name)}<Rack {rack} {card} {geometry} />{/each}
   </div>
-  <section class="router" class:faulty={routerFaults.length > 0} aria-label="Router">
+  <section class={['router', { faulty: routerFaults.length > 0 }]} aria-label="Router">
     <p class="wrap-row" {@attach geometry.anchor('label router')}>
       <svg viewBox="0 0 16 16" aria-hidden="true">
         <path

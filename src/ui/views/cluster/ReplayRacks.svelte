@@ -1,7 +1,6 @@
 <!-- The nodes of a replay of `whatif`, grouped by the racks that they stand in for. A replay has no rack network. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { groupBy } from '../../../lib/group-by.ts';
 
   interface Props {
     names: readonly string[];
@@ -10,7 +9,7 @@
   }
   let { names, rackOf, card }: Props = $props();
   const maxColumns = 3;
-  const racks = $derived(groupBy(names.filter(rackOf), rackOf));
+  const racks = $derived(Map.groupBy(names.filter(rackOf), rackOf));
 </script>
 
 <div class="racks">

@@ -41,7 +41,7 @@
 <div class="quay">
   {#each resourceGroups as resourceGroup (resourceGroup.title)}
     {#if resourceGroup.chips.length > 0 || resourceGroup.empty}
-      {@const chips = shown(resourceGroup)}
+      {const chips = $derived(shown(resourceGroup))}
       <section class="hstack" aria-label={resourceGroup.title}>
         <h3 class="text-caption" {@attach geometry.anchor(`label ${resourceGroup.title}`)}>{resourceGroup.title}</h3>
         {#each chips as chip (chip.key)}

@@ -94,7 +94,7 @@ test('the text view lists changes silently and opens the objects it names', asyn
   await expect.element(changes).toBeVisible();
   await expect.element(changes).toHaveAttribute('aria-live', 'off');
   fillKinds(cluster);
-  await expect.element(changes).toHaveTextContent(/Pod \S+ was added/);
+  await expect.element(changes).toMatchTextContent(/Pod \S+ was added/);
   await screen.getByRole('button', { name: 'StatefulSet db' }).click();
   await expect.element(screen.getByRole('heading', { name: 'db' })).toBeVisible();
   await choose('Options', 'Show as text');

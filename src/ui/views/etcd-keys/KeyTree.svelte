@@ -59,7 +59,7 @@
   {#if isSearching}
     {counted(entries.length, 'key')} found
   {:else if entries.length < allEntries.length}
-    {@const others = (allEntries.length - entries.length).toLocaleString('en')}
+    {const others = $derived((allEntries.length - entries.length).toLocaleString('en'))}
     {counted(entries.length, 'key')}, and {others} in other namespaces
   {:else}
     {counted(entries.length, 'key')}
@@ -74,13 +74,12 @@
 {:else}
   <div class="tree scroll" role="tree" tabindex="0" aria-label="Keys" aria-activedescendant="{id}-{active}" {onkeydown}>
     {#each rows as row, index (row.id)}
-      {@const isTarget = row.id === activeId}
+      {const isTarget = $derived(row.id === activeId)}
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_interactive_supports_focus -->
       <!-- biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the tree handles both -->
       <div
         id="{id}-{index}"
-        class="row {row.type}"
-        class:active={index === active}
+        class={['row', row.type, { active: index === active }]}
         role="treeitem"
         aria-level={row.level}
         aria-selected={row.type === 'key' && row.path === browser.key}

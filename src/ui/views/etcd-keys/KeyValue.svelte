@@ -50,7 +50,7 @@
 {/if}
 {#if revealed || !confidential}
   {#if previous?.version && !encryption && !encryptionOf(previous.value ?? '')}
-    {@const changes = valueChanges(previous.value ?? '', value)}
+    {const changes = $derived(valueChanges(previous.value ?? '', value))}
     <p class="label">Changes from version {previous.version}</p>
     <ul class="mono" aria-label="Changes">
       {#each changes.slice(0, maxRows) as { path, before, after }, index (index)}

@@ -80,7 +80,7 @@
       versions={browser.tab === 'keys' ? browser.history?.versions : undefined}
       selected={browser.version?.modRevision}
     />
-    <div class="body" class:detail={browser.key}>
+    <div class={['body', { detail: browser.key }]}>
       {#if browser.tab === 'leases'}
         <Leases {browser} {asText} />
       {:else}

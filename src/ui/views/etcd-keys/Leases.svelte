@@ -82,7 +82,7 @@
   {:else}
     <ul aria-label="Leases">
       {#each leases as { ID, TTL, grantedTTL } (ID)}
-        {@const keys = leased.filter(({ lease }) => lease === ID)}
+        {const keys = $derived(leased.filter(({ lease }) => lease === ID))}
         <li>
           <b class="mono" translate="no">{formatLeaseId(ID)}</b>
           {#if grantedTTL}

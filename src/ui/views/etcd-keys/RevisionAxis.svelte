@@ -41,7 +41,9 @@
       </div>
     {/if}
     <div class="range wrap-row fill-width">
-      <span><span class:wide={isRewound}>Readable from</span> <span class="wide">revision</span> <b>{oldest}</b></span>
+      <span>
+        <span class={{ wide: isRewound }}>Readable from</span> <span class="wide">revision</span> <b>{oldest}</b>
+      </span>
       {#if versions.length > 0}
         <span class="wide">
           ○ version of this key{#if versions.some(({ version }) => !version)}&ensp;◇ deletion{/if}
@@ -54,9 +56,7 @@
     </div>
     {#each versions as { modRevision, version } (modRevision)}
       <span
-        class="version"
-        class:deletion={!version}
-        class:selected={modRevision === selected}
+        class={['version', { deletion: !version, selected: modRevision === selected }]}
         style:left={left(modRevision)}
       ></span>
     {/each}

@@ -23,7 +23,7 @@ test('follows a key through steps, rewind and compaction', async () => {
   await click('Pause the cluster');
   workspace.stepping.setEveryStep(true);
   const patching = revisionOf(`patch configmap release -p '{"data":{"stage":"canary"}}'`);
-  for (let isWrite = false; !isWrite; ) {
+  for (let isWrite = false; !isWrite;) {
     const { id, event } = await real.pendingStep();
     isWrite = event.gate === 'write' && event.subject?.name === 'release';
     if (isWrite)

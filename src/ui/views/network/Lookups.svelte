@@ -25,7 +25,7 @@
     {#each steps as { hop: { label, lookup, failure }, index } (index)}
       <button
         type="button"
-        class:failed={failure}
+        class={{ failed: failure }}
         aria-current={index === current ? 'step' : undefined}
         tabindex={index === current ? 0 : -1}
         onclick={() => choose(index)}
@@ -39,10 +39,8 @@
             {/if}
           </span>
           <span
-            class="response mono"
+            class={['response mono', { arrow: lookup.response, found: !failure && index === steps.at(-1)?.index }]}
             translate="no"
-            class:arrow={lookup.response}
-            class:found={!failure && index === steps.at(-1)?.index}
           >
             {#if failure}{failureMark(failure)} {failureTitles[failure]}:{/if}
             {lookup.response ?? 'no response'}

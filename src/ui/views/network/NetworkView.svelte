@@ -116,8 +116,7 @@
           </datalist>
           <button
             type={running ? 'button' : 'submit'}
-            class="btn"
-            class:primary={!running}
+            class={['btn', { primary: !running }]}
             disabled={!pod && !running}
             onclick={running && cancel}
           >
@@ -136,7 +135,7 @@
           <Icon name="save" size={14} /><span class="format">pcap</span>
         </button>
       {/if}
-      <p class="summary hstack" class:failed={!running && !path?.succeeded} role="status">
+      <p class={['summary hstack', { failed: !running && !path?.succeeded }]} role="status">
         {#if running}
           Tracing the connection…
         {:else if path && !error}

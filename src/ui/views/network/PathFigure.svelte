@@ -26,7 +26,7 @@
   const ipOf = (node: string) => config && allNodes(config).find(({ name }) => name === node)?.ip;
 </script>
 
-<div class="path" class:tall style:width="{figure.width}px" style:height="{figure.height}px">
+<div class={['path', { tall }]} style:width="{figure.width}px" style:height="{figure.height}px">
   {#each figure.racks as rack}
     <p class="frame rack" translate="no" style={place(rack)}><b>{rack.name}</b> <span>{subnetOf(rack.name)}</span></p>
   {/each}
@@ -53,20 +53,25 @@
     {/each}
     {#each figure.racks as { outline }}<polygon points={outline.join(' ')} />{/each}
     {#each figure.wires as { from, points }}
-      {@const state = from.index < current ? 'passed' : 'ahead'}
+      {const state = $derived(from.index < current ? 'passed' : 'ahead')}
       {#if from.hop.outer && from.hop.kind !== 'decapsulate'}<polyline class="tunnel" points={points.join(' ')} />{/if}
       <polyline class={state} points={points.join(' ')} marker-end="url(#{id}-{state})" />
     {/each}
   </svg>
   {#each figure.boxes as box (box.index)}
-    {@const { hop, index } = box}
+    {const { hop, index } = $derived(box)}
     <button
       type="button"
-      class="hop {hopKinds[hop.kind].shape}"
-      class:failed={hop.failure}
-      class:unknown={hop.failure === 'unknown'}
-      class:underlay={!hop.node}
-      class:tunnelled={hop.outer || hop.kind === 'decapsulate'}
+      class={[
+        'hop',
+        hopKinds[hop.kind].shape,
+        {
+          failed: hop.failure,
+          unknown: hop.failure === 'unknown',
+          underlay: !hop.node,
+          tunnelled: hop.outer || hop.kind === 'decapsulate',
+        },
+      ]}
       style={place(box)}
       title={hop.label}
       aria-current={index === current ? 'step' : undefined}

@@ -1,7 +1,6 @@
 // Names for the phases, kinds and failures of hops.
 
 import type { Hop } from '../../../explain/packet-path/model.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 
 export const phaseTitles: Record<Hop['phase'], string> = { dns: 'DNS', request: 'Request', reply: 'Reply' };
 
@@ -49,7 +48,7 @@ export interface Step {
 
 export const stepsOf = (hops: readonly Hop[]): Step[] => hops.map((hop, index) => ({ hop, index }));
 
-export const byPhase = (steps: readonly Step[]) => [...groupBy(steps, ({ hop }) => hop.phase)];
+export const byPhase = (steps: readonly Step[]) => [...Map.groupBy(steps, ({ hop }) => hop.phase)];
 
 /** Where the view opens: at the failure, or else where the request leaves the pod. */
 export function openingHop(hops: readonly Hop[]): number {

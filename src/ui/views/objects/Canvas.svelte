@@ -76,10 +76,14 @@
   <svg width={layout.width} height={layout.height} aria-hidden="true">
     {#each layout.routes as { edge: { from, to, type, state }, path, arrow, mark } (`${from}>${to}`)}
       <g
-        class={state}
-        class:reference={type !== 'owns'}
-        class:selected={selected === from || selected === to}
-        class:writing={highlights.get(from)?.actor && highlights.get(to)?.writes.length}
+        class={[
+          state,
+          {
+            reference: type !== 'owns',
+            selected: selected === from || selected === to,
+            writing: highlights.get(from)?.actor && highlights.get(to)?.writes.length,
+          },
+        ]}
         data-edge="{from}>{to}"
       >
         <path class="line" d={path} />
@@ -95,14 +99,18 @@
   </svg>
   <div bind:this={canvas} {@attach arrowKeys}>
     {#each graph.nodes as node (node.id)}
-      {@const box = layout.boxes.get(node.id)!}
-      {@const highlight = highlights.get(node.id)}
+      {const box = $derived(layout.boxes.get(node.id)!)}
+      {const highlight = $derived(highlights.get(node.id))}
       <div
-        class="node"
-        class:read={highlight?.read}
-        class:written={highlight?.writes.length}
-        class:violating={highlight?.violation}
-        class:far={box.x > layout.width / 2}
+        class={[
+          'node',
+          {
+            read: highlight?.read,
+            written: highlight?.writes.length,
+            violating: highlight?.violation,
+            far: box.x > layout.width / 2,
+          },
+        ]}
         data-node={node.id}
         style="left: {box.x}px; top: {box.y}px; width: {box.width}px; height: {box.height}px"
       >

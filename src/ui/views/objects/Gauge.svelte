@@ -23,7 +23,7 @@
     <span class="term">{labels[0]}</span> <b data-count="desired">{desired}</b>
     <span class="bar">{@render blocks('desired', desired)}</span>
   </span>
-  <span class="row" class:differs={gauge.isMinimum ? actual < desired : actual !== desired}>
+  <span class={['row', { differs: gauge.isMinimum ? actual < desired : actual !== desired }]}>
     <span class="term">{labels[1]}</span> <b data-count="actual">{actual}</b>
     <span class="bar">{@render blocks('ready', ready)}{@render blocks('unready', actual - ready)}</span>
   </span>

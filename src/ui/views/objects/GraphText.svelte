@@ -41,8 +41,8 @@
 
 <ul class="scroll" {@attach arrowKeys}>
   {#each components(graph).flatMap(topologicalOrder) as id (id)}
-    {@const node = nodes.get(id)!}
-    {@const highlight = highlights.get(node.id)}
+    {const node = $derived(nodes.get(id)!)}
+    {const highlight = $derived(highlights.get(node.id))}
     <li>
       <strong>
         {#if node.type === 'object'}{@render link(node, node.name, nodeTitle(node))}{:else}<span translate="no">

@@ -69,7 +69,7 @@
   }
 </script>
 
-<div class="box {density}" class:empty={size === 0}>
+<div class={['box', density, { empty: size === 0 }]}>
   <p>
     <span class="kind" translate="no">{kindLabel(node.kind)}{node.owner ? 's' : ''}</span>
     {#if node.type === 'group'}
@@ -84,13 +84,12 @@
   <div class="slots wrap-row">
     {#if density === 'counts'}
       {#each statuses as group (group[0]!.status)}
-        {@const { tone, status } = group[0]!}
+        {const { tone, status } = $derived(group[0]!)}
         <button
           type="button"
           tabindex="-1"
-          class="slot {tone}"
+          class={['slot', tone, { named: group.some(isMatched) }]}
           translate="no"
-          class:named={group.some(isMatched)}
           title="Select the next of these"
           aria-current={group.some(isSelected)}
           style:--share="{(100 * group.length) / size}%"
@@ -103,16 +102,21 @@
     {/if}
     {#each slots as { member, vacant }, index (member?.name ?? index)}
       {#if member}
-        {@const { name, status, tone, nodeName } = member}
-        {@const shortStatus = status.replace('ContainerCreating', 'Creating')}
-        {@const label = [`${kindLabel(node.kind)} ${name}`, shortStatus, nodeName].filter(Boolean).join(', ')}
+        {const { name, status, tone, nodeName } = $derived(member)}
+        {const shortStatus = $derived(status.replace('ContainerCreating', 'Creating'))}
+        {const label = $derived([`${kindLabel(node.kind)} ${name}`, shortStatus, nodeName].filter(Boolean).join(', '))}
         <button
           type="button"
           tabindex="-1"
-          class="slot {tone}"
+          class={[
+            'slot',
+            tone,
+            {
+              named: highlight?.names.has(name) || isMatched(member),
+              violating: highlight?.violation && highlight.names.has(name),
+            },
+          ]}
           translate="no"
-          class:named={highlight?.names.has(name) || isMatched(member)}
-          class:violating={highlight?.violation && highlight.names.has(name)}
           data-member={name}
           title={label}
           aria-label={label}
@@ -121,7 +125,7 @@
         >
           <i aria-hidden="true">{glyphs[tone]}</i>
           {#if density !== 'tiles' && node.type === 'group'}
-            <span class="id" class:short={shortName(name).length <= maxUnshortenedLength}>
+            <span class={['id', { short: shortName(name).length <= maxUnshortenedLength }]}>
               <Name name={shortName(name)} />
             </span>
           {/if}
@@ -133,7 +137,7 @@
           {/if}
         </button>
       {:else}
-        <span class="slot" class:vacant>{vacant && density !== 'tiles' ? 'missing' : ''}</span>
+        <span class={['slot', { vacant }]}>{vacant && density !== 'tiles' ? 'missing' : ''}</span>
       {/if}
     {/each}
   </div>

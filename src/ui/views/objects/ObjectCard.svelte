@@ -20,11 +20,9 @@
 </script>
 
 <button
-  class="vstack text-caption"
+  class={['vstack text-caption', { absent, broken: problem }]}
   type="button"
   tabindex="-1"
-  class:absent
-  class:broken={problem}
   aria-current={selected}
   title="{kind} {name}: {describeSummary(summary)}"
   {onclick}
@@ -34,7 +32,7 @@
     {#if badge}<span>{badge}</span>{/if}
   </span>
   <strong><Name {name} /></strong>
-  {#if problem}<span class="problem" class:line={!absent}>✕ {problem}</span>{/if}
+  {#if problem}<span class={['problem', { line: !absent }]}>✕ {problem}</span>{/if}
   {#each lines as line}<Name name={line} tail={7} />{/each}
   {#if gauge}<Gauge {gauge} />{/if}
 </button>

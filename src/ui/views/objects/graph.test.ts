@@ -1,7 +1,6 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import { buildGraph } from './graph.ts';
 import { applicationsOf } from './grouping.ts';
@@ -54,7 +53,7 @@ const usesSecret = (reference: object = {}) => ({
 });
 
 function graphOf(list: KubeObject[], loaded = ['Pod', 'Secret', 'Service']): ObjectGraph {
-  const objects = groupBy(list, qualifiedKind);
+  const objects = Map.groupBy(list, qualifiedKind);
   for (const kind of loaded) objects.set(kind, objects.get(kind) ?? []);
   return buildGraph(objects, visibleObjects(objects, (namespace) => namespace === 'default').current);
 }
@@ -122,7 +121,7 @@ test('pods keep their slots', () => {
   expect(assignSlots(['a', 'b', 'c'], ['c', 'd'], 4)).toEqual(['d', undefined, 'c', undefined]);
 });
 
-test('cards never overlap, whatever owns what', () => {
+test('cards never overlap, whatever owns what', async () => {
   const kinds = fc.constantFrom('ConfigMap', 'Service', 'Deployment', 'ReplicaSet', 'Pod');
   const shapes = fc.array(fc.tuple(kinds, fc.array(fc.nat(), { maxLength: 2 })), { minLength: 1 });
   const property = fc.property(shapes, fc.constantFrom(378, 600, 940), (shape, width) => {
@@ -144,7 +143,7 @@ test('cards never overlap, whatever owns what', () => {
     expect(new Set(applicationsOf(graph).flatMap(({ nodes }) => nodes)).size).toBe(graph.nodes.length);
     expect(summarize(graph).size).toBe(graph.nodes.length);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('groups the claims and volumes of a large StatefulSet', () => {

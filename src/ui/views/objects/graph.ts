@@ -6,7 +6,6 @@ import type { EndpointSlice, Pod, PodTemplateSpec } from '../../../api/generated
 import { isPodTerminal } from '../../../api/helpers/phase.ts';
 import { qualifiedKind } from '../../../api/qualified-kind.ts';
 import { formatSelector, selectorMatches } from '../../../api/selection/labels.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { objectKey } from '../../../manifests/object.ts';
 import { objectReferences, podDataReferences, podOf } from '../../../manifests/references/rules.ts';
 import { Field } from '../../../manifests/rules/field.ts';
@@ -53,7 +52,7 @@ class Builder {
     // A Deployment or CronJob stands in for its pods until it has a dependent.
     const owners = new Set([...this.#edges.values()].map(({ from }) => from));
     const podNodes = nodes.filter((node) => node.kind === 'Pod' || (!owners.has(node.id) && templateOf(node)));
-    const byNamespace = groupBy(podNodes, ({ namespace }) => namespace);
+    const byNamespace = Map.groupBy(podNodes, ({ namespace }) => namespace);
     for (const node of podNodes) this.#linkPodReferences(node);
     for (const node of nodes) {
       const [object] = node.objects;

@@ -1,15 +1,14 @@
 // Keeps large graphs legible: merges similar objects into groups, and splits a graph into applications.
 
 import { byRevision } from '../../../api/helpers/deployment-revision.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { indirectPodOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, type ObjectGraph, reachable } from './types.ts';
 
 const maxUngrouped = 4;
 
 export function indexEdges(edges: readonly GraphEdge[]) {
-  const byFrom = groupBy(edges, ({ from }) => from);
-  const byTo = groupBy(edges, ({ to }) => to);
+  const byFrom = Map.groupBy(edges, ({ from }) => from);
+  const byTo = Map.groupBy(edges, ({ to }) => to);
   const outgoing = (id: string) => byFrom.get(id) ?? [];
   const incoming = (id: string) => byTo.get(id) ?? [];
   return {
@@ -31,7 +30,7 @@ function merge({ nodes, edges }: ObjectGraph): ObjectGraph {
   const candidates = nodes.filter(
     ({ type, kind, problem }) => type === 'object' && !problem && !indirectPodOwnerKinds.includes(kind),
   );
-  const similar = groupBy(candidates, ({ id, kind, namespace }) => {
+  const similar = Map.groupBy(candidates, ({ id, kind, namespace }) => {
     const neighbours = [...sources(id), ...(kind === 'PersistentVolumeClaim' ? [] : targets(id))];
     return `Group of ${kind} ${namespace ?? ''} ${neighbours.sort()}`;
   });
@@ -53,7 +52,7 @@ function merge({ nodes, edges }: ObjectGraph): ObjectGraph {
     from: groups.get(edge.from)?.id ?? edge.from,
     to: groups.get(edge.to)?.id ?? edge.to,
   }));
-  const parallelEdges = groupBy(moved, ({ from, to }) => `${from}>${to}`);
+  const parallelEdges = Map.groupBy(moved, ({ from, to }) => `${from}>${to}`);
   return {
     nodes: [...new Set(nodes.map((node) => groups.get(node.id) ?? node))],
     edges: [...parallelEdges.values()].map(representative),
@@ -82,7 +81,7 @@ export function components({ nodes, edges }: ObjectGraph): ObjectGraph[] {
     if (roots.has(id)) continue;
     for (const member of reachable([id], neighbours)) roots.set(member, id);
   }
-  return [...groupBy(ordered, ({ id }) => roots.get(id)).values()].map((members) => ({
+  return [...Map.groupBy(ordered, ({ id }) => roots.get(id)).values()].map((members) => ({
     nodes: members,
     edges: members.flatMap(({ id }) => outgoing(id)),
   }));

@@ -2,7 +2,6 @@
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { isReady } from '../../../api/helpers/readiness.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { glyphs } from '../../common/tone-glyphs.ts';
 import { type KubeObject, type PodTone, viewPod } from '../../state/kube.ts';
 import { compareText } from './grouping.ts';
@@ -51,7 +50,7 @@ export const membersOf = ({ kind, objects }: GraphNode): Member[] =>
 /** Members by status, in the order of `glyphs`. */
 export function byStatus(members: readonly Member[]): Member[][] {
   const order = ([first]: Member[]) => Object.keys(glyphs).indexOf(first!.tone);
-  return [...groupBy(members, ({ status }) => status).values()].sort((a, b) => order(a) - order(b));
+  return [...Map.groupBy(members, ({ status }) => status).values()].sort((a, b) => order(a) - order(b));
 }
 
 /** Members keep their slots where those still exist, and new ones fill the gaps. */

@@ -7,7 +7,6 @@ import { isReady } from '../../../api/helpers/readiness.ts';
 import { splitKind } from '../../../api/qualified-kind.ts';
 import { formatLabels } from '../../../api/selection/labels.ts';
 import { addonDisplayNames } from '../../../explain/addons/registry.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { Field } from '../../../manifests/rules/field.ts';
 import { dataKeys } from '../../../manifests/rules/reference.ts';
@@ -224,7 +223,7 @@ const absences = { missing: 'optional, not found', unloaded: 'not loaded', plann
 /** Summaries by node ID. */
 export function summarize({ nodes, edges }: ObjectGraph): Map<string, Summary> {
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const owned = groupBy(
+  const owned = Map.groupBy(
     edges.filter(({ type }) => type === 'owns'),
     ({ from }) => from,
   );

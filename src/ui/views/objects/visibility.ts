@@ -3,7 +3,6 @@
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
 import type { ReplicaSet } from '../../../api/generated/types.ts';
 import { byRevision } from '../../../api/helpers/deployment-revision.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import type { Objects } from './types.ts';
 
@@ -31,7 +30,7 @@ export function visibleObjects(
   const withPods = new Set(objects.get('Pod')?.map(ownerUid));
   const replicaSets = (objects.get('ReplicaSet') ?? []).filter(ownerUid) as ReplicaSet[];
   const old = new Set<KubeObject>(
-    [...groupBy(replicaSets, ownerUid).values()]
+    [...Map.groupBy(replicaSets, ownerUid).values()]
       .flatMap((siblings) => siblings.sort((a, b) => byRevision(b, a)).slice(shownRevisions))
       .filter(({ spec, metadata }) => spec?.replicas === 0 && !withPods.has(metadata.uid)),
   );

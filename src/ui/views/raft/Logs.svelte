@@ -33,13 +33,13 @@
   }
 </script>
 
-<div class="logs" class:dense style:--columns={template}>
+<div class={['logs', { dense }]} style:--columns={template}>
   <div class="row">
     <span class="label">Log index</span>
     <div class="cells indexes" bind:clientWidth={width}>
       {#each columns as { index, from }, i (i)}
         {#if from}
-          {@const text = `Show entries ${from} to ${index}`}
+          {const text = $derived(`Show entries ${from} to ${index}`)}
           <button
             type="button"
             aria-label={text}
@@ -55,35 +55,36 @@
     </div>
   </div>
   {#each frame.members as member (member.name)}
-    {@const match = progressOf(frame, member.name)?.match}
+    {const match = $derived(progressOf(frame, member.name)?.match)}
     <section class="row {member.state}" aria-label="Log of {member.name}">
       <header>
         <p>
-          <b translate="no">{member.name}</b> <span class:leader={isLeader(member)}>{roleOf(frame, member)}</span>
+          <b translate="no">{member.name}</b> <span class={{ leader: isLeader(member) }}>{roleOf(frame, member)}</span>
           <small class="text-caption">{member.term > 0 ? indexesText(frame, member) : 'log not recorded'}</small>
         </p>
         {@render actions(member)}
       </header>
       <div class="cells">
         {#each columns as { index, from }, i (i)}
-          {@const term = termAt(member, index)}
-          {@const lost = !from && member.replaced?.entries.find((entry) => entry.index === index)}
+          {const term = $derived(termAt(member, index))}
+          {const lost = $derived(!from && member.replaced?.entries.find((entry) => entry.index === index))}
           <div
-            class="slot"
-            class:commit={index === member.commit}
-            class:incoming={!from && next?.to === member.name && carries(next, index)}
+            class={[
+              'slot',
+              { commit: index === member.commit, incoming: !from && next?.to === member.name && carries(next, index) },
+            ]}
           >
             {#if from}
               {#if from <= member.lastIndex}<span class="gap" aria-hidden="true">⋯</span>{/if}
             {:else if term}
-              {@const entry = summaryOf(index, term)}
-              {@const [operation, target] = entryLabel(entry)}
-              {@const text = `Entry ${index}, term ${term}, ${index > member.commit ? 'uncommitted' : 'committed'}: ${entryText(entry)}`}
+              {const entry = $derived(summaryOf(index, term))}
+              {const [operation, target] = $derived(entryLabel(entry))}
+              {const text = $derived(
+                `Entry ${index}, term ${term}, ${index > member.commit ? 'uncommitted' : 'committed'}: ${entryText(entry)}`,
+              )}
               <button
                 type="button"
-                class="entry"
-                class:configuration={entry?.isConfiguration}
-                class:uncommitted={index > member.commit}
+                class={['entry', { configuration: entry?.isConfiguration, uncommitted: index > member.commit }]}
                 style:--hue={hueOf(term)}
                 title={text}
                 aria-current={entry && isSelected(entry)}

@@ -38,8 +38,7 @@
   </button>
   <button
     type="button"
-    class="btn"
-    class:danger={isCut}
+    class={['btn', { danger: isCut }]}
     aria-label="{network} {name}"
     {disabled}
     onclick={() => session.isolate(name, !isCut)}

@@ -38,7 +38,7 @@
   </ul>
   <ol aria-label="Messages in flight">
     {#each frame.messages as message (message.serial)}
-      {@const text = messageText(message)}
+      {const text = $derived(messageText(message))}
       <li class="hstack">
         <NamedText {text} />
         <button

@@ -210,7 +210,7 @@
         />
       </div>
     {/if}
-    <footer class:short={zoom < 1} style:zoom>
+    <footer class={{ short: zoom < 1 }} style:zoom>
       <p class="caption"><NamedText text={frame.caption} /></p>
       {#if !asText && (zoom >= 1 || !frame.caption)}<Legend />{/if}
     </footer>

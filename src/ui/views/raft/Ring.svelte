@@ -41,14 +41,14 @@
   <svg aria-hidden="true">
     {#each nodes as a, i (a.name)}
       {#each nodes.slice(i + 1) as b (b.name)}
-        {@const cut = a.cutFrom.includes(b.name)}
-        {@const middle = along(a, b, 0.5, 0)}
-        <line class:cut x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
+        {const cut = $derived(a.cutFrom.includes(b.name))}
+        {const middle = $derived(along(a, b, 0.5, 0))}
+        <line class={{ cut }} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
         {#if cut}<path class="cross" d="M{middle.x - 5} {middle.y - 5}l10 10m0 -10l-10 10" />{/if}
       {/each}
     {/each}
     {#each lanes as { message, start, end } (message.serial)}
-      <g class="arrow" class:next={message === next}>
+      <g class={['arrow', { next: message === next }]}>
         <path d="M{start.x} {start.y}L{end.x} {end.y}" />
         <path d="M0 0l-7 -3v6z" transform="translate({end.x} {end.y}) rotate({end.angle})" />
       </g>
@@ -70,11 +70,10 @@
   </svg>
   <p class="quorum">{quorumText(frame)}</p>
   {#each nodes as node (node.name)}
-    {@const text = memberText(frame, node)}
+    {const text = $derived(memberText(frame, node))}
     <button
       type="button"
-      class="member {node.state}"
-      class:leader={isLeader(node)}
+      class={['member', node.state, { leader: isLeader(node) }]}
       style:left="{node.x}px"
       style:top="{node.y}px"
       style:--hue={hueOf(node.term)}
@@ -86,7 +85,7 @@
       <span class="name" aria-hidden="true" translate="no" title={text}>
         {node.name}<b>{node.term ? `T${node.term}` : ''}</b>
       </span>
-      <span class="badge" aria-hidden="true" class:above={node.y < height / 2}>
+      <span class={['badge', { above: node.y < height / 2 }]} aria-hidden="true">
         {#if isLeader(node)}
           <Icon name="flag" size={12} />leader
         {:else if node.state !== 'running' || standingOf(frame, node)}
@@ -102,12 +101,11 @@
     </button>
   {/each}
   {#each lanes as { message, queue, label, start } (message.serial)}
-    {@const blocked = obstacle(frame, message)}
-    {@const text = `${messageText(message)}${blocked ? ` (${blocked})` : ''}`}
+    {const blocked = $derived(obstacle(frame, message))}
+    {const text = $derived(`${messageText(message)}${blocked ? ` (${blocked})` : ''}`)}
     <button
       type="button"
-      class="message"
-      class:blocked
+      class={['message', { blocked }]}
       style:left="{label.x}px"
       style:top="{label.y}px"
       style:--from="{start.x - label.x}px {start.y - label.y}px"

@@ -83,7 +83,7 @@
 
 <div class="system-colors" bind:clientWidth={width}>
   <div class="card scroll">
-    <table aria-label="Nodes by plugins" class:stacked>
+    <table aria-label="Nodes by plugins" class={{ stacked }}>
       <thead>
         <tr>
           {#if !stacked}<th scope="col" class="side"><b>Filters</b>, in order →</th>{/if}
@@ -100,12 +100,16 @@
         </tr>
       </thead>
       {#each table.rows as row, i}
-        <tbody data-result={row.result} class:active={i === active && row.score} onpointerdown={() => (active = i)}>
+        <tbody
+          data-result={row.result}
+          class={{ active: i === active && row.score }}
+          onpointerdown={() => (active = i)}
+        >
           {#if stacked}<tr><th scope="rowgroup" colspan={columns.length}>{@render name(row, i)}</th></tr>{/if}
           <tr>
             {#if !stacked}<th scope="row">{@render name(row, i)}</th>{/if}
             {#each columns as column (column.name)}
-              {@const verdict = row.verdicts[column.index]!}
+              {const verdict = $derived(row.verdicts[column.index]!)}
               <td class="verdict">
                 <span role="img" aria-label={verdict} title="{column.name}: {verdict}" data-verdict={verdict}>
                   {symbols[verdict]}

@@ -21,7 +21,7 @@
     </caption>
     <tbody>
       {#each record.candidates as candidate, rank (candidate.node)}
-        <tr class:nominated={rank === 0}>
+        <tr class={{ nominated: rank === 0 }}>
           <th scope="row" translate="no">{candidate.node}</th>
           <td>
             <div class="hstack">

@@ -141,7 +141,7 @@
       </button>
     {/snippet}
     {#if entry && attempt}
-      {@const postFilter = describePostFilter(attempt)}
+      {const postFilter = $derived(describePostFilter(attempt))}
       <header class="wrap-row">
         <p class="outcome">
           {@render podName(entry)}:
@@ -159,7 +159,9 @@
       </header>
       {#each describeIgnoredErrors(attempt) as text}<p class="ignored" translate="no">{text}</p>{/each}
       {#if table && asText}
-        {@const skipped = table.filters.filter((filter) => filter.skipped).map(({ name }) => pluginLabel(name))}
+        {const skipped = $derived(
+          table.filters.filter((filter) => filter.skipped).map(({ name }) => pluginLabel(name)),
+        )}
         <p>
           {describeFeasible(attempt)}. {#if skipped.length > 0}Filters skipped for this pod: {skipped.join(', ')}.{/if}
         </p>
@@ -173,7 +175,7 @@
       {#if postFilter}<p><NamedText text={postFilter} /></p>{/if}
       {#if attempts[0]?.first !== 1}<p class="note text-caption">Earlier attempts are no longer in the trace.</p>{/if}
     {:else if entry && pod}
-      {@const { title, text } = describeNoAttempt(pod, boundBy)}
+      {const { title, text } = $derived(describeNoAttempt(pod, boundBy))}
       <div class="empty">
         {@render podName(entry)}
         <h3>{title}</h3>

@@ -29,7 +29,7 @@
     <div class="bar">
       {#each terms as { plugin, score, weight, points }, i}
         {#if points > 0}
-          {@const label = `${plugin}: ${formatScore(score)} × ${weight} = ${formatScore(points)}`}
+          {const label = $derived(`${plugin}: ${formatScore(score)} × ${weight} = ${formatScore(points)}`)}
           <span
             class="segment"
             role="img"
@@ -38,7 +38,7 @@
             style:--hue={hues[plugin]}
             style:width="{(100 * points) / scale}%"
           >
-            <span class="letter" class:short={plugin.length <= maxShownNameLength}>
+            <span class={['letter', { short: plugin.length <= maxShownNameLength }]}>
               {letter(i)}<span class="name">:&nbsp;{plugin}</span>
             </span><b>{formatScore(points)}</b>
           </span>

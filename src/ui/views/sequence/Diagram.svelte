@@ -88,8 +88,7 @@
 </script>
 
 <div
-  class="sequence scroll fill-height system-colors"
-  class:list={isList}
+  class={['sequence scroll fill-height system-colors', { list: isList }]}
   role="listbox"
   tabindex="0"
   aria-label="Sequence diagram: {sequence.title}"
@@ -110,7 +109,7 @@
     style:padding-top="{Math.min(first, rows.length) * rowHeight}px"
   >
     {#each visible as row, i (row.id)}
-      {@const background = row === current ? 'accent-soft' : 'surface'}
+      {const background = $derived(row === current ? 'accent-soft' : 'surface')}
       <!-- svelte-ignore a11y_click_events_have_key_events, a11y_interactive_supports_focus -->
       <!-- biome-ignore lint/a11y: the list box has the focus and handles the keys -->
       <div
@@ -120,21 +119,21 @@
         aria-posinset={first + i + 1}
         aria-setsize={rows.length}
         title={[describeRow(row), row.error ?? row.object?.name].filter(Boolean).join('\n')}
-        class:related={isRelated(row)}
+        class={{ related: isRelated(row) }}
         style:background="var(--{background})"
         onclick={() => onselect(row === current ? undefined : row)}
         ondblclick={() => inspect(row)}
       >
         <span class="visually-hidden" translate="yes"><NamedText text={describeRow(row)} /></span>
         {#if isList}
-          {@const message = row.messages[0]!}
+          {const message = $derived(row.messages[0]!)}
           <div class="entry" style:height="{rowHeight}px" aria-hidden="true">
             <p class="truncate">
               <b>
                 {endpointsOf(row)}
               </b> <span class="text-secondary">{remarksOf(row)}</span>
             </p>
-            <p class="message" class:text-error={message.failed}>{row.messages.map(labelOf).join('; ')}</p>
+            <p class={['message', { 'text-error': message.failed }]}>{row.messages.map(labelOf).join('; ')}</p>
           </div>
         {:else}
           <Shapes

@@ -85,7 +85,7 @@
     <div class="actions">
       {#if session.stage === 'preparing' || session.stage === 'ready'}
         {#if plan.disruptions.length > 0}
-          {@const disabled = session.stage !== 'ready' || session.isBusy}
+          {const disabled = $derived(session.stage !== 'ready' || session.isBusy)}
           <button type="button" class="btn primary" {disabled} onclick={() => session.inject('step')}>
             <Icon name="step" size={14} />Inject and step
           </button>
@@ -94,14 +94,13 @@
           </button>
         {/if}
       {:else if session.stage === 'running'}
-        {@const steps = stepping.conductor.paused || session.skipping === 'toStep'}
-        {@const isWaiting = session.skipping !== undefined || clock.forwarding || stepping.predicting}
-        {@const isAvailable = !isWaiting && !session.isFinished}
+        {const steps = $derived(stepping.conductor.paused || session.skipping === 'toStep')}
+        {const isWaiting = $derived(session.skipping !== undefined || clock.forwarding || stepping.predicting)}
+        {const isAvailable = $derived(!isWaiting && !session.isFinished)}
         <!-- With `disabled` it would lose the focus at every wait. -->
         <button
           type="button"
-          class="btn"
-          class:primary={steps && isAvailable}
+          class={['btn', { primary: steps && isAvailable }]}
           title={steps ? 'Run the next step, or fast-forward to it' : 'Fast-forward until something happens'}
           aria-disabled={!isAvailable}
           onclick={() => isAvailable && session.advance()}
@@ -112,8 +111,7 @@
       {#if session.stage === 'running' || session.stage === 'interrupted' || session.differs}
         <button
           type="button"
-          class="btn"
-          class:primary={session.stage === 'interrupted' || session.isFinished}
+          class={['btn', { primary: session.stage === 'interrupted' || session.isFinished }]}
           disabled={session.isBusy}
           onclick={() => session.startOver()}
         >

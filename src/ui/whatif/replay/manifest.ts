@@ -6,7 +6,6 @@ import { type Place, pathSteps } from '../../../kubectl/advice/locate.ts';
 import { textOf, withoutServerFields } from '../../../kubectl/export/objects.ts';
 import type { KubeObject } from '../../../kubectl/object.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { groupBy } from '../../../lib/group-by.ts';
 import { parseManifests } from '../../../manifests/parse.ts';
 import type { DecidingField } from '../../../whatif/causes/cause.ts';
 import { keyOf } from '../../../whatif/scenario.ts';
@@ -45,7 +44,7 @@ function editable(object: KubeObject, causes: readonly DecidingField[]): KubeObj
 /** The objects that the cell's causes name, and then its own. */
 export function manifestText({ cell, object, state }: Plan): string {
   const stored = objectsOf(state);
-  const causes = groupBy([...shownCauses(cell), { object }], (cause) => keyOf(cause.object));
+  const causes = Map.groupBy([...shownCauses(cell), { object }], (cause) => keyOf(cause.object));
   const objects = [...causes].flatMap(([key, own]) => {
     const found = stored.get(key);
     return found ? editable(found, own) : [];

@@ -47,5 +47,5 @@ function main(send: Send, guest: typeof modules): Send {
 
 const moduleSources = Object.entries(modules).map(([name, source]) => `${name}: ${source}`);
 
-/** Evaluates to a function that takes `send` and returns `receive`. tsx wraps functions in its `__name` helper. */
-export const guestSource = `((__name) => (send) => (${main})(send, { ${moduleSources.join(', ')} }))((value) => value)`;
+/** Evaluates to a function that takes `send` and returns `receive`. */
+export const guestSource = `(send) => (${main})(send, { ${moduleSources.join(', ')} })`;

@@ -1,6 +1,6 @@
 // Seeded random scripts from each of Drydock's generators of nftables rules.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EndpointSlice, NetworkPolicy, Pod, Service, ServiceSpec } from '../../../../api/generated/types.ts';
 import { buildPolicyRules } from '../../../../proxy/network-policy/rules.ts';
 import { renderTable } from '../../../../proxy/nft.ts';
@@ -126,18 +126,18 @@ const redirects = fc.record({
 });
 
 /** For each generator, scripts to apply in order. */
-export function sampleScripts(numRuns: number) {
+export async function sampleScripts(numRuns: number) {
   const sample = <T>(input: fc.Arbitrary<T>) => fc.sample(input, { seed: 1, numRuns });
-  const tables = sample(fc.array(service, { maxLength: 8 })).map(tableOf);
-  const policyObjects = sample(fc.tuple(few(networkPolicy), fc.array(pod, { maxLength: 8 })));
+  const tables = (await sample(fc.array(service, { maxLength: 8 }))).map(tableOf);
+  const policyObjects = await sample(fc.tuple(few(networkPolicy), fc.array(pod, { maxLength: 8 })));
   return {
     'kube-proxy': tables.map((table, i) => {
       const previous = tables[i - 1];
       return previous ? renderChange(previous, table) : renderTable(table);
     }),
     NetworkPolicies: policyObjects.map(([policies, pods]) => policyScript(policies, pods)),
-    hostPorts: [...sample(few(hostPort)), []].map(hostPortRules),
-    'published ports': sample(forward).map(forwardingRules),
-    redirects: sample(redirects).map(nftablesScript),
+    hostPorts: [...(await sample(few(hostPort))), []].map(hostPortRules),
+    'published ports': (await sample(forward)).map(forwardingRules),
+    redirects: (await sample(redirects)).map(nftablesScript),
   };
 }

@@ -3,7 +3,6 @@
 // without a sidecar or a mirrored request.
 
 import { bucketDuration, type TrafficBucket, type TrafficSeries } from '../../../../addons/istio/api/records.ts';
-import { groupBy } from '../../../../lib/group-by.ts';
 import { formatShare, type GraphNode, type NodeResolver } from './labels.ts';
 
 /** An edge stays for this long after its last request, so that the layout does not change with every lull. */
@@ -59,8 +58,11 @@ export function serviceGraph(
     };
   });
 
-  const byService = groupBy(series, ({ source, service, protocol }) => `${source.id} ${service} ${protocol}`);
-  const byEdge = groupBy(series, ({ source, destination, protocol }) => `${source.id} ${destination.id} ${protocol}`);
+  const byService = Map.groupBy(series, ({ source, service, protocol }) => `${source.id} ${service} ${protocol}`);
+  const byEdge = Map.groupBy(
+    series,
+    ({ source, destination, protocol }) => `${source.id} ${destination.id} ${protocol}`,
+  );
   const edges = [...byEdge].map(([id, members]): GraphEdge => {
     const { source, destination, protocol } = members[0]!;
     const clients = members.filter(({ side, buckets }) => side === 'client' && buckets.length > 0);

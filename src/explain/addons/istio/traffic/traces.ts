@@ -1,7 +1,6 @@
 // Assembles traces. Spans are joined only by the IDs in propagated headers, never by timing.
 
 import type { MeshRecord } from '../../../../addons/istio/api/records.ts';
-import { groupBy } from '../../../../lib/group-by.ts';
 import { pluralize } from '../../../../lib/pluralize.ts';
 import { podOf } from './calls.ts';
 import { formatLatency, reporterLabel } from './labels.ts';
@@ -37,14 +36,14 @@ function rootsOf(spans: readonly MeshRecord[]): MeshRecord[] {
 /** Newest first. */
 export function listTraces(records: readonly MeshRecord[]): Trace[] {
   const sampled = records.filter(({ span }) => span?.sampled).sort((a, b) => a.startTime - b.startTime);
-  return [...groupBy(sampled, ({ span }) => span!.traceId)]
+  return [...Map.groupBy(sampled, ({ span }) => span!.traceId)]
     .map(([id, spans]) => ({ id, spans, root: rootsOf(spans)[0] ?? spans[0]! }))
     .reverse();
 }
 
 /** Depth first. A span never starts before its parent, whatever the clocks of their nodes say. */
 export function waterfall({ spans, root }: Trace): WaterfallRow[] {
-  const children = groupBy(spans, ({ span }) => span?.parentId);
+  const children = Map.groupBy(spans, ({ span }) => span?.parentId);
   const rows: WaterfallRow[] = [];
   function place(record: MeshRecord, depth: number, earliest: number): WaterfallRow {
     const offset = Math.max(record.startTime - root.startTime, earliest);
@@ -102,7 +101,7 @@ export function traceNotes({ spans, root }: Trace, records: readonly MeshRecord[
   const strays = records.filter(
     (each) => each.id !== root.id && lacksContext(each) && spans.some((span) => sentWhileHandling(each, span)),
   );
-  for (const [name, sent] of groupBy(strays, reporterLabel)) {
+  for (const [name, sent] of Map.groupBy(strays, reporterLabel)) {
     const proven = sent.filter(({ requestId }) => spans.some((span) => span.requestId === requestId));
     const text =
       proven.length > 0

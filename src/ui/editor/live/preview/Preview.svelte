@@ -49,7 +49,7 @@
 </script>
 
 {#if target}
-  <section class="sized" class:expanded aria-label="Rendered output">
+  <section class={['sized', { expanded }]} aria-label="Rendered output">
     <button type="button" class="toggle hstack" aria-expanded={expanded} title={command} onclick={toggle}>
       <Icon name="chevron" size={12} /><strong>Rendered</strong><span class="mono" translate="no">{command}</span>
     </button>
@@ -58,7 +58,7 @@
         <div class="error" role="status">
           <p class="mono" translate="no">{shown.error}</p>
           {#if location && files.exists(location.name)}
-            {@const { name, line } = location}
+            {const { name, line } = $derived(location)}
             <button
               type="button"
               class="btn"
@@ -70,7 +70,7 @@
         </div>
       {/if}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <pre class="mono" translate="no" class:stale={shown?.isStale} tabindex="0"><HighlightedYaml {text} /></pre>
+      <pre class={['mono', { stale: shown?.isStale }]} translate="no" tabindex="0"><HighlightedYaml {text} /></pre>
     {/if}
   </section>
 {/if}
