@@ -180,10 +180,10 @@ skipIf(found.missing).describe('npm run serve', { timeout: 120_000 }, () => {
 
   test('reports invalid flags', () => {
     for (const [flag, message] of [
-      ['--secure-port=x', '--secure-port must be a whole number'],
-      ['--etcd-members=2', '--etcd-members must be 1, 3 or 5'],
-      ['--authorization-mode=No', '--authorization-mode must be RBAC or AlwaysAllow'],
-      ['--etcd-compaction-interval=soon', '--etcd-compaction-interval must be a duration'],
+      ['--secure-port=x', 'invalid argument "x" for "--secure-port" flag'],
+      ['--etcd-members=2', '--etcd-members must be one of 1, 3, 5'],
+      ['--authorization-mode=No', '--authorization-mode must be one of RBAC, AlwaysAllow'],
+      ['--etcd-compaction-interval=soon', 'time: invalid duration "soon"'],
     ] as const) {
       const { status, stderr } = spawnSync('node', ['scripts/serve.mjs', flag], { encoding: 'utf8' });
       expect(status).toBe(1);
