@@ -88,6 +88,8 @@ export default defineConfig({
     hookTimeout: 60_000,
     // steps share transformed modules; `npx vitest --clearCache` deletes them
     fsModuleCache: true,
+    // for the screenshots of failed browser tests
+    attachmentsDir: `${process.env.DRYDOCK_TEST_OUTPUT ?? 'test-results'}/attachments`,
     sequence: { sequencer: ModuleResetsLast },
     globalSetup: ['scripts/test/isolate-state.ts'],
     projects: [
@@ -109,7 +111,8 @@ export default defineConfig({
           browser: {
             enabled: true,
             headless: true,
-            screenshotDirectory: `${process.env.DRYDOCK_TEST_OUTPUT ?? 'test-results'}/screenshots`,
+            // a text matches as a substring, as in the end-to-end tests
+            locators: { exact: false },
             provider: playwright({ launchOptions: { executablePath: chromiumPath, args: chromiumArgs } }),
             instances: [{ browser: 'chromium' }],
           },

@@ -1,4 +1,4 @@
-// Bundles TypeScript for Node, which then starts it quickly and without a loader. A bundle is cached until one of its
+// Bundles TypeScript for Node, which starts a bundle faster than its many sources. A bundle is cached until one of its
 // sources changes. Dynamic imports become chunks, so that a command loads only the code that it runs.
 
 import {

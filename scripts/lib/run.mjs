@@ -79,7 +79,7 @@ export async function npmInstall(cwd, ...args) {
 
 /** Installs the npm dependencies unless they are those of package-lock.json already. */
 export async function ensureDependencies() {
-  if (!process.features.typescript) {
+  if (Number.parseInt(process.version.slice(1), 10) < 26 || !process.features.typescript) {
     console.error(`Drydock needs Node.js 26 or newer, with its support for TypeScript. This is ${process.version}.`);
     process.exit(1);
   }

@@ -2,10 +2,15 @@
 // The entry point of the `drydock` command.
 
 import { isMainThread, workerData } from 'node:worker_threads';
-import { dispatch } from './dispatch.ts';
+
+// Everything else is imported after this check, because an older Node.js may fail to load it.
+if (Number.parseInt(process.version.slice(1), 10) < 26) {
+  console.error(`drydock needs Node.js 26 or newer. This is ${process.version}.`);
+  process.exit(1);
+}
 
 // Worker threads also start here, so that no bundle needs a second entry point.
 if (workerData?.check) await (await import('./check/worker.ts')).runJob(workerData.check);
 else if (workerData?.whatif) (await import('./whatif-worker.ts')).exposeSimulator(workerData.whatif);
 else if (!isMainThread) await (await import('./grade-worker.ts')).exposeRunner();
-else await dispatch(process.argv.slice(2), new URL(import.meta.url));
+else await (await import('./dispatch.ts')).dispatch(process.argv.slice(2), new URL(import.meta.url));

@@ -8,7 +8,7 @@ export const programUrl = (url: URL): URL => url;
 export const jqOptions = (): { wasmURL?: URL } => ({});
 
 /**
- * The utility worker as one script, for Node.js, where a TypeScript loader would have to start again in each thread.
+ * The utility worker as one script, for Node.js, where each thread would otherwise load its sources again.
  * Modules are loaded at run time to keep them out of the page's bundle. `source` is this file's URL.
  */
 export function workerScript(source: string | URL = import.meta.url): string {

@@ -36,7 +36,7 @@ export class Windows {
     this.env = {
       ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))),
       ...(certificates && { NODE_EXTRA_CA_CERTS: hostPath(certificates) }),
-      NODE_OPTIONS: '--require=C:/no-keepalive.cjs',
+      NODE_OPTIONS: '--require=C:/no-keepalive.cjs --require=C:/version.cjs',
       // Wine links the user's Documents and Desktop to it.
       HOME: this.prefix,
       USER: user,
@@ -49,6 +49,9 @@ export class Windows {
     };
     execFileSync('wine', ['winecfg', '-v', 'win10'], { env: this.env, stdio: 'ignore' });
     this.fillWineGaps();
+    // Lets the older Node.js pass Drydock's version check.
+    const version = "Object.defineProperty(process, 'version', { value: 'v26.0.0' });";
+    writeFileSync(join(this.prefix, 'drive_c', 'version.cjs'), version);
   }
 
   /** Wine 8 lacks the socket option TCP_KEEPALIVE, and the DLL from which Go and Rust programs take random bytes. */
