@@ -75,6 +75,15 @@ CMD ["./start.sh"]`,
     expect(await ok('docker images -q app')).toBe(id);
   });
 
+  test.each(['#!/bin/sh\r\n', '#!/bin/bash\n'])('a script that starts with %j fails, with a hint', async (text) => {
+    cluster.files.set('shebang/hello.sh', text);
+    const dockerfile = (last: string) => `FROM busybox\nCOPY --chmod=755 hello.sh /\n${last}`;
+    const build = 'docker build -t shebang -f - shebang';
+    expect(await failure(build, dockerfile('RUN /hello.sh'))).toContain('Use #!/bin/sh and LF');
+    await ok(build, dockerfile('CMD ["/hello.sh"]'));
+    expect(await failure('docker run --rm shebang')).toContain('Use #!/bin/sh and LF');
+  });
+
   test('a script without the execute bit fails, with a hint that `why` gives too', async () => {
     const correction = /chmod \+x.*COPY --chmod=755/s;
     cluster.files.set('plain/hello.sh', '#!/bin/sh\necho hello\n');

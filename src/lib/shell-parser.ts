@@ -74,7 +74,7 @@ export function isIncomplete(text: string): boolean {
 /**
  * With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`.
  */
-export function parseScript(text: string): { commands: Statement[]; error?: string } {
+export function parseScript(text: string): { commands: Statement[]; error?: string; errorLine?: number } {
   const { commands, errors } = parse(text);
   const firstError = errors?.[0];
   if (!firstError) return { commands: [...commands] };
@@ -87,6 +87,7 @@ export function parseScript(text: string): { commands: Statement[]; error?: stri
   return {
     commands: commands.slice(0, lastComplete + 1),
     error: bashErrorMessage(firstError.message, text, firstError.pos),
+    errorLine: text.slice(0, firstError.pos).split('\n').length,
   };
 }
 

@@ -57,13 +57,24 @@ test.each<[line: string, code: number, error: string, hint: string]>([
   [script('#!/bin/bash\\r'), 127, notFound, 'Windows line endings'],
   [script('#!/usr/bin/env bash\\r'), 127, '/usr/bin/env: ‘bash\\r’: No such file or directory', 'Windows line endings'],
   [script('#!/usr/bin/env bash -e'), 127, '/usr/bin/env: ‘bash -e’: No such file or directory', 'env -S bash -e'],
-  ["printf 'echo a\\r\\n\\r\\n' > s; bash s", 127, "$'\\r': command not found", 'Windows line endings'],
-  ["printf 'A=1\\r\\n\\r\\n' > s; . ./s", 127, "$'\\r': command not found", 'Windows line endings'],
-  ["printf 'ls\\u00a0-l' > s; bash s", 127, "$'ls\\u00a0-l': command not found", 'no-break'],
+  ["printf 'echo a\\r\\n\\r\\n' > s; bash s", 127, "s: line 2: $'\\r': command not found", 'Windows line endings'],
+  ["printf 'A=1\\r\\n\\r\\n' > s; . ./s", 127, "./s: line 2: $'\\r': command not found", 'Windows line endings'],
+  ["printf 'ls\\u00a0-l' > s; bash s", 127, "s: line 1: $'ls\\u00a0-l': command not found", 'no-break'],
 
   ['f() { :; }; echo | xargs f', 127, 'xargs: f: No such file or directory', 'export -f f'],
   ['f() { :; }; export -f f; find . -exec f \\;', 0, 'find: ‘f’: No such file or directory', "bash -c 'f"],
   ['f() { :; }; timeout 1 f', 127, 'f: command not found', 'is a shell function'],
+  ['alias ll=ls; echo ll > s; bash s', 127, 's: line 1: ll: command not found', 'is an alias'],
+  ['echo k version > s; bash s', 127, 's: line 1: k: command not found', 'is an alias'],
+  ['timeout 1 k version', 127, 'k: command not found', 'is an alias'],
+  ['touch f; cp f a/', 1, "cp: cannot create regular file 'a/': Not a directory", 'mkdir -p a'],
+  ["printf ':\\n: > a/f' > s; bash s", 1, 's: line 2: a/f: No such file or directory', 'mkdir -p a'],
+  [
+    "printf 'for i in 1 do\\n: a\\ndone' > s; bash s",
+    2,
+    "s: line 2: syntax error near unexpected token `a'",
+    'semicolon before "do"',
+  ],
   ['alias ll=ls; sudo ll', 127, 'll: command not found', 'is an alias'],
 
   ['base64 -D', 1, "base64: invalid option -- 'D'", '-d'],
@@ -102,6 +113,20 @@ test.each([
   ['mkdir a; mkdir a 2> /dev/null || echo exists', 'exists'],
 ])('%s works', async (line, output) => {
   expect((await run(line)).lines).toEqual([output]);
+});
+
+test.each([
+  ['set -u\necho $NOPE', 's: line 2: NOPE: unbound variable'],
+  ['\n\ncd nowhere', 's: line 3: cd: nowhere: No such file or directory'],
+  ['f() {\n  nope\n}\n\nf', 's: line 2: nope: command not found'],
+  ['\na=$(nope)', 's: line 2: nope: command not found'],
+])('an error in the script %j names its line', async (text, error) => {
+  expect((await run('bash s', { s: text })).lines).toEqual([error]);
+});
+
+test('a global flag of Compose after the subcommand gets its correction', async () => {
+  const { lines } = await run('docker compose config -f compose.yaml');
+  expect(lines.join()).toContain('unknown flag: -f. Put it before the subcommand.');
 });
 
 test("a lesson's script is executable", async () => {

@@ -26,7 +26,7 @@ const kubectl: ShellCommand = async (args, run) => {
 const nodeTools = () => import('./commands/systemd/index.ts');
 
 const tools = [
-  tool(['kubectl', 'k'], async () => ({ kubectl, k: kubectl }), 'the Kubernetes command line'),
+  tool(['kubectl'], async () => ({ kubectl }), 'the Kubernetes command line'),
   tool(
     ['why'],
     () => import('./commands/why/why.ts'),

@@ -56,12 +56,10 @@ function storableOutput(output: Output, io: ShellIo): Output | 1 | 2 {
   return output === io.stderr ? 2 : output;
 }
 
-const newSession = (state: State, node?: NodeClient): Session => ({
-  state,
-  node,
-  outputs: new Map(),
-  inputs: new Map(),
-});
+function newSession(state: State, node?: NodeClient): Session {
+  state.aliases.set('k', 'kubectl');
+  return { state, node, outputs: new Map(), inputs: new Map() };
+}
 
 export class SessionStack {
   readonly #sessions = [newSession(new State())];

@@ -20,6 +20,7 @@ import { runFile } from './commands/executable.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
 import { invisibleCharacterHint, shellOnlyNameHint, unsupportedReason } from './commands/unsupported.ts';
 import { runRecorded } from './commands/why/failed-commands.ts';
+import { errorSource } from './interpreter/call-stack.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
 import { ansiQuoted, singleQuoted } from './interpreter/quoting.ts';
@@ -31,8 +32,9 @@ export { isIncomplete, withoutPrompt } from '../lib/shell-parser.ts';
 const exitCodes = { misuse: 2, notFound: 127, interrupted: 130 };
 const minLengthForSuggestion = 3;
 const maxDepth = 200;
-const downloaders = /(^|\/)(curl|wget|kubectl|k|kustomize|helm)$/;
-const apiClients = /^(kubectl|k|helm|addons)$/;
+const downloaders = /(^|\/)(curl|wget|kubectl|kustomize|helm)$/;
+const keywordWithoutSemicolon = /^[ \t]*(if|elif|while|until|for) [^;\n]* (?<keyword>then|do)$/m;
+const apiClients = /^(kubectl|helm|addons)$/;
 
 /** Runs one command given as words: an alias, a function, a program, or a file of the editor. */
 async function runWords(words: string[], { lookup, ...caller }: CommandContext): Promise<number> {
@@ -79,7 +81,7 @@ async function runProgram(words: string[], run: CommandContext): Promise<number>
     if (run.signal?.aborted) return exitCodes.interrupted;
     let message = messageOf(error);
     if (!message.startsWith(name)) message = `${name}: ${message}`;
-    if (name in builtins) message = `bash: ${message}`;
+    if (name in builtins) message = `${errorSource(run.state)}: ${message}`;
     err(run, `${message}\n`);
     return error instanceof BuiltinError ? 1 : exitCodes.misuse;
   }
@@ -94,6 +96,7 @@ function reportNotFound(words: string[], run: CommandContext): number {
     (node?.kind === 'hollow' ? 'This is a hollow node, which runs no Linux programs.' : undefined);
 
   let message = `${ansiQuoted(name) ?? name}: command not found`;
+  if (run.state.file) message = `${errorSource(run.state)}: ${message}`;
   if (reason) {
     message += `. ${reason}`;
   } else if (name.length >= minLengthForSuggestion) {
@@ -110,11 +113,14 @@ function reportNotFound(words: string[], run: CommandContext): number {
 }
 
 async function runText(source: string, run: CommandContext): Promise<number> {
-  const { commands: pending, error } = parseScript(source);
+  const { commands: pending, error, errorLine } = parseScript(source);
   let code = 0;
   while (pending.length > 0) code = await runNext(pending, { ...run, source });
-  if (error) err(run, `bash: ${error}\n`);
-  return error ? exitCodes.misuse : code;
+  if (!error) return code;
+  err(run, `${errorSource(run.state, errorLine)}: ${error}\n`);
+  const keyword = keywordWithoutSemicolon.exec(source)?.groups?.keyword;
+  if (keyword) run.io.hint?.(`Put a semicolon before "${keyword}".`);
+  return exitCodes.misuse;
 }
 
 export class Shell extends SessionStack {

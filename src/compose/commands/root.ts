@@ -72,6 +72,8 @@ const commandLineStart = /(?<=Usage:\n {2}|Use ")/g;
 const requiredOperand = / [A-Z]/g;
 
 function rejectUnsupported(word: string): never {
+  const isGlobal = flags.some(({ name, short }) => word === `--${name}` || word === `-${short}`);
+  if (isGlobal) throw new Error(`unknown flag: ${word}. Put it before the subcommand.`);
   throw new Error(
     `"${word}" is unknown or not supported here. See --help, or ${manualUrl('docker/compose.md#commands')}`,
   );

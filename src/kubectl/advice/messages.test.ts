@@ -21,3 +21,9 @@ test.each([
 ])('rewords Invalid value: %s', (message, expected) => {
   expect(explainFieldError('spec.hull', `Invalid value: ${message}`)).toBe(`\`hull\` ${expected}`);
 });
+
+test("a CEL expression's error is given without its excerpt", () => {
+  const problem = "found no matching overload for '_==_' applied to '(uint, int)'";
+  const message = `Invalid value: "1u == 1": compilation failed: ERROR: <input>:1:4: ${problem}\n | 1u == 1\n | ...^`;
+  expect(explainFieldError('spec.expression', message)).toBe(`\`expression\` does not compile: ${problem}`);
+});

@@ -48,6 +48,8 @@ export function refusedAt(text: string, refusal: Refusal, body = ''): FieldProbl
   }));
 }
 
+const compilationError = /^compilation failed: ERROR: <input>:\d+:\d+: (?<problem>.*?)(\s+\| |$)/m;
+
 /** "Invalid value: -1: must be ..." of spec.replicas as "`replicas` cannot be `-1`: it must be ...". */
 export function explainFieldError(path: string, message: string): string {
   const field = `\`${nameOf(path)}\``;
@@ -56,6 +58,8 @@ export function explainFieldError(path: string, message: string): string {
   const invalid = invalidValueError.exec(message)?.groups;
   if (invalid) {
     const { literal = '', detail = '' } = invalid;
+    const compilation = compilationError.exec(detail)?.groups;
+    if (compilation) return `${field} does not compile: ${compilation.problem}`;
     const value = literal.replace(/^"(.*)"$/s, '$1');
     // A CRD's schema repeats the path and the value. For a wrong type, the "value" is the type that was found.
     const type = expectedType.exec(detail)?.groups?.type;

@@ -3,6 +3,7 @@
 import { flagList } from '../../command/flags.ts';
 import { scan } from '../../command/scan.ts';
 import { BuiltinError, type CommandContext, err } from '../command.ts';
+import { errorSource } from '../interpreter/call-stack.ts';
 import { splitSubscript } from '../interpreter/state.ts';
 
 /** `letters` is in the format of getopts. Those in `unsupported` exist in bash and are refused. */
@@ -47,6 +48,6 @@ export function checkName(name: string, shown = name): void {
 
 /** Prints an error after which the builtin continues, and returns the exit code. */
 export function report(run: CommandContext, message: string): number {
-  err(run, `bash: ${message}\n`);
+  err(run, `${errorSource(run.state)}: ${message}\n`);
   return 1;
 }

@@ -16,7 +16,7 @@ import {
 } from '../command.ts';
 import { hasWindowsLineEndings, lineEndingHint } from '../commands/unsupported.ts';
 import { filesIn } from '../filesystem.ts';
-import { callStack, pushCall } from '../interpreter/call-stack.ts';
+import { callStack, errorSource, pushCall } from '../interpreter/call-stack.ts';
 import { test } from '../interpreter/condition.ts';
 import { singleQuoted } from '../interpreter/quoting.ts';
 import { isInteger, parseInterval, parseOptions, report } from './arguments.ts';
@@ -57,7 +57,7 @@ async function source(args: string[], run: CommandContext): Promise<number> {
   const content =
     args[0] === '/dev/stdin' ? await run.input.text() : await filesIn(run.state, run.io.files).read(args[0] ?? '');
   if (content === undefined) {
-    err(run, `bash: ${args[0] ?? 'source'}: No such file or directory\n`);
+    err(run, `${errorSource(run.state)}: ${args[0] ?? 'source'}: No such file or directory\n`);
     return 1;
   }
   const text = typeof content === 'string' ? content : new TextDecoder().decode(content);

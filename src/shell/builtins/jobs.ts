@@ -6,6 +6,7 @@ import { sleep } from '../../env/clock.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, out, type ShellCommand } from '../command.ts';
+import { errorSource } from '../interpreter/call-stack.ts';
 import { runTrap } from '../interpreter/exit.ts';
 import { abortLine } from '../interpreter/limits.ts';
 import { shellPid } from '../interpreter/special-variables.ts';
@@ -109,7 +110,7 @@ function jobOf(word: string | undefined, { machine: { jobs } }: State): Job | un
 function runningJob(command: string, args: readonly string[], run: CommandContext): Job | undefined {
   const found = jobOf(args[0], run.state);
   if (!found || found.code !== undefined) {
-    err(run, `bash: ${command}: ${args[0] ?? 'current'}: no such job\n`);
+    err(run, `${errorSource(run.state)}: ${command}: ${args[0] ?? 'current'}: no such job\n`);
     return undefined;
   }
   return found;
@@ -178,7 +179,7 @@ export const jobBuiltins: Record<string, ShellCommand> = {
         code = await unlessStopped(run, exit);
       } else {
         const problem = word.startsWith('%') ? `${word}: no such job` : `pid ${word} is not a child of this shell`;
-        err(run, `bash: wait: ${problem}\n`);
+        err(run, `${errorSource(run.state)}: wait: ${problem}\n`);
         code = exitCodes.notFound;
       }
     }
@@ -198,7 +199,7 @@ export const jobBuiltins: Record<string, ShellCommand> = {
   bg: async (args, run) => {
     const job = runningJob('bg', args, run);
     if (!job) return 1;
-    err(run, `bash: bg: job ${job.number} already in background\n`);
+    err(run, `${errorSource(run.state)}: bg: job ${job.number} already in background\n`);
     return 0;
   },
   disown: async (args, run) => {
@@ -241,7 +242,7 @@ export const jobBuiltins: Record<string, ShellCommand> = {
         continue;
       }
       const problem = word.startsWith('%') ? `${word}: no such job` : `(${word}) - No such process`;
-      err(run, `bash: kill: ${problem}\n`);
+      err(run, `${errorSource(run.state)}: kill: ${problem}\n`);
       code = 1;
     }
     // The job exits asynchronously, and the next command should find it gone.

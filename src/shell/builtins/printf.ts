@@ -2,6 +2,7 @@
 
 import { bytesOfBinary } from '../../lib/encoding/bytes.ts';
 import { capture, err, out, type ShellCommand } from '../command.ts';
+import { errorSource } from '../interpreter/call-stack.ts';
 import { checkLength } from '../interpreter/limits.ts';
 import { backslashQuoted } from '../interpreter/quoting.ts';
 import { encodeValue, wellFormed } from '../interpreter/raw-bytes.ts';
@@ -34,7 +35,7 @@ export const printf: ShellCommand = async (args, run) => {
   if (variable !== undefined) checkName(variable);
   const [format, ...values] = args.slice(args[0] === '--' ? 1 : 0);
   const option = /^-./s.exec(args[0] === '--' ? '' : (format ?? ''))?.[0];
-  if (option) err(run, `bash: printf: ${option}: invalid option\n`);
+  if (option) err(run, `${errorSource(run.state)}: printf: ${option}: invalid option\n`);
   if (option || format === undefined) {
     err(run, 'printf: usage: printf [-v var] format [arguments]\n');
     if (option) run.io.hint?.('For a format that starts with "-", use printf -- FORMAT.');

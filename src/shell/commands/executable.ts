@@ -4,6 +4,7 @@ import { isExecutable } from '../../files/mode.ts';
 import { basename } from '../../files/path.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
+import { errorSource } from '../interpreter/call-stack.ts';
 import { quotedIfNeeded } from '../interpreter/quoting.ts';
 import { script } from './bash.ts';
 import { lineEndingHint, unsupportedReason } from './unsupported.ts';
@@ -29,11 +30,12 @@ export async function runFile(name: string, args: string[], run: CommandContext)
   const files = filesIn(run.state, run.io.files);
   const stats = await files.stat(name);
   const quoted = quotedIfNeeded(name);
-  if (!stats) return refuse(`bash: ${name}: No such file or directory`, exitCodes.notFound);
-  if (stats.type === 'directory') return refuse(`bash: ${name}: Is a directory`, exitCodes.cannotExecute);
+  if (!stats) return refuse(`${errorSource(run.state)}: ${name}: No such file or directory`, exitCodes.notFound);
+  if (stats.type === 'directory')
+    return refuse(`${errorSource(run.state)}: ${name}: Is a directory`, exitCodes.cannotExecute);
   if (!isExecutable(stats.mode))
     return refuse(
-      `bash: ${name}: Permission denied`,
+      `${errorSource(run.state)}: ${name}: Permission denied`,
       exitCodes.cannotExecute,
       `Make it executable: chmod +x ${quoted}`,
     );
@@ -47,7 +49,11 @@ export async function runFile(name: string, args: string[], run: CommandContext)
       ? lineEndingHint(name)
       : (unsupportedReason(basename(interpreter)) ??
         `Its first line names ${interpreter}. For bash, write #!/bin/bash`);
-    return refuse(`bash: ${name}: cannot execute: required file not found`, exitCodes.notFound, hint);
+    return refuse(
+      `${errorSource(run.state)}: ${name}: cannot execute: required file not found`,
+      exitCodes.notFound,
+      hint,
+    );
   }
 
   const words = interpreterArguments(interpreter, argument);

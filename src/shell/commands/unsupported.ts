@@ -62,10 +62,11 @@ export const unsupportedReason = (name: string): string | undefined =>
   reasons[name] ?? shellAddons.map(({ unsupported }) => unsupported?.[name]).find(Boolean);
 
 /** The correction for a name that was not found as a program, but that the shell knows. */
-export function shellOnlyNameHint(name: string, { functions, aliases }: State): string | undefined {
+export function shellOnlyNameHint(name: string, { functions, aliases, promptAliases }: State): string | undefined {
   if (functions.has(name))
     return `${name} is a shell function. Run export -f ${name}, and write bash -c '${name} "$@"' _ in its place.`;
-  if (aliases.has(name)) return `${name} is an alias, which works only as the first word at the prompt. Write it out.`;
+  if (aliases.has(name) || promptAliases?.has(name))
+    return `${name} is an alias, which works only as the first word at the prompt. Write it out.`;
   return undefined;
 }
 

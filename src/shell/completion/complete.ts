@@ -124,7 +124,7 @@ async function candidatesFor(
   }
   if (name === 'scp' && word.includes(':')) return paths(word, onNode(word.slice(0, word.indexOf(':')), run));
 
-  const tree = /^(k|kubectl)$/.test(name) ? kubectlTree : await treeOf(name);
+  const tree = name === 'kubectl' ? kubectlTree : await treeOf(name);
   if (!tree) return paths(word, run);
   const position = await positionIn(tree, args, word);
   const { signal, cancel } = timeoutSignal(run.io.clock, lookupTimeoutMs);

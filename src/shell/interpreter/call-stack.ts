@@ -7,6 +7,10 @@ export function lineOf({ command }: Pick<State, 'command'>): string {
   return String(precedingText.split('\n').length);
 }
 
+/** What the shell's own errors start with: the place in a script file, or else the shell's name. */
+export const errorSource = (state: State, line?: number): string =>
+  state.file ? `${state.file}: line ${line ?? lineOf(state)}` : 'bash';
+
 /** Enters a function or sourced file whose commands are in `file`. Returns a function that leaves it. */
 export function pushCall(state: State, name: string, file: string | undefined): () => void {
   const { calls, command, file: callerFile } = state;

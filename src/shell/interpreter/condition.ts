@@ -7,6 +7,7 @@ import { isDevice } from '../commands/devices.ts';
 import { filesIn } from '../filesystem.ts';
 import { hintForPattern } from '../wasm/regex/perl-syntax.ts';
 import { evaluate } from './arithmetic.ts';
+import { errorSource } from './call-stack.ts';
 import { type Expander, expandToString, patternOf, regexOf } from './expand.ts';
 import type { Option } from './options.ts';
 import { matches } from './pattern.ts';
@@ -165,7 +166,7 @@ export async function condition(node: TestExpression, run: CommandContext, by: E
           return binary(String(evaluate(left, run.state)), node.operator, String(evaluate(right, run.state))) === true;
         } catch (error) {
           if (!(error instanceof ExpansionError)) throw error;
-          err(run, `bash: [[: ${error.message}\n`);
+          err(run, `${errorSource(run.state)}: [[: ${error.message}\n`);
           return false;
         }
       }

@@ -10,7 +10,7 @@ import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
 import { type CommandContext, ControlFlow, DiscardLine, ExpansionError, err, FatalError } from '../command.ts';
 import { recordShellError } from '../commands/why/failed-commands.ts';
-import { pushCall } from './call-stack.ts';
+import { errorSource, pushCall } from './call-stack.ts';
 import { runCompound } from './compound.ts';
 import { startCoprocess } from './coprocess.ts';
 import { runTrap, runUntilExit } from './exit.ts';
@@ -135,7 +135,7 @@ async function inBackground({ command, pos, end }: Statement, run: CommandContex
   const portCount = run.io.ports?.size ?? 0;
   const { number, pid, done } = startJob(run, text, (signal) =>
     inSubshell([only], { ...inner, signal }, { trapsErrors: false }).catch((error: unknown) => {
-      err(run, `bash: ${messageOf(error)}\n`);
+      err(run, `${errorSource(run.state)}: ${messageOf(error)}\n`);
       return 1;
     }),
   );
@@ -221,7 +221,7 @@ async function runStages(
     const statement: Statement = { type: 'Statement', pos: 0, end: 0, command, background: undefined };
     return inSubshell([statement], stage, { trapsErrors: false })
       .catch((error: unknown) => {
-        err(run, `bash: ${messageOf(error)}\n`);
+        err(run, `${errorSource(run.state)}: ${messageOf(error)}\n`);
         return 1;
       })
       .finally(() => {
@@ -281,7 +281,7 @@ async function runNonSimple(node: Exclude<CommandNode, Command>, run: CommandCon
 /** Prints why a command could not be run, and returns its exit code. Throws if the error ends the line or script. */
 function failed(error: unknown, run: CommandContext): number {
   if (error instanceof ControlFlow) throw error;
-  const message = `bash: ${messageOf(error)}\n`;
+  const message = `${errorSource(run.state)}: ${messageOf(error)}\n`;
   if (!(error instanceof RedirectionError)) err(run, message);
   if (!run.internal && !run.signal?.aborted) recordShellError(run.state, run.io, message, 1);
   if (error instanceof ExpansionError) throw new DiscardLine();

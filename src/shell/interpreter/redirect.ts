@@ -5,6 +5,7 @@ import { messageOf } from '../../lib/errors.ts';
 import type { CommandContext } from '../command.ts';
 import { isDevice, readDevice } from '../commands/devices.ts';
 import { filesIn, missingDirectoryHint } from '../filesystem.ts';
+import { errorSource } from './call-stack.ts';
 import { type Expander, expandToString, expandWords, hereDocument } from './expand.ts';
 import { stoppable } from './limits.ts';
 import { type OutputFile, openOutput, runAll } from './output-file.ts';
@@ -47,7 +48,7 @@ export async function redirect(
     return { run: await openAll(redirects, files, run, by), save: () => runAll(steps('save')), finish };
   } catch (error) {
     if (error instanceof RedirectionError) {
-      await error.outputs.get(2)?.(`bash: ${error.message}\n`);
+      await error.outputs.get(2)?.(`${errorSource(run.state)}: ${error.message}\n`);
       if (error.hint) run.io.hint?.(error.hint);
     }
     await finish();

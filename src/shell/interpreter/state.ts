@@ -95,6 +95,8 @@ export class State {
   folder = home;
   /** The node that this shell runs on, as root. */
   host: string | undefined;
+  /** In a script, the aliases of the prompt that started it. They serve only for a hint. */
+  promptAliases: Pick<ReadonlySet<string>, 'has'> | undefined;
   lastExit = 0;
   lastArgument = '';
   /** The current command, for BASH_COMMAND and LINENO. */
@@ -202,6 +204,7 @@ export class State {
     copy.umask = this.umask;
     copy.subshellDepth = this.subshellDepth + 1;
     copy.interactive = this.interactive;
+    copy.promptAliases = this.promptAliases;
     copy.typedRemotely = this.typedRemotely;
     copy.reads = this.reads;
     copy.locals = this.locals && new Map(this.locals);
@@ -224,6 +227,7 @@ export class State {
     copy.folder = this.folder;
     copy.host = this.host;
     copy.interactive = false;
+    copy.promptAliases = this.promptAliases ?? this.aliases;
     return copy;
   }
 

@@ -2,6 +2,7 @@
 
 import { flagList } from '../../command/flags.ts';
 import { scan } from '../../command/scan.ts';
+import { mkdirHint } from '../../files/mkdir-hint.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 
@@ -43,6 +44,13 @@ const mkdir: Hint = async (args, { state, io }) => {
   return undefined;
 };
 
+const missingTarget: Hint = async (args, { state, io }) => {
+  const target = args.at(-1) ?? '';
+  if (!target.endsWith('/')) return undefined;
+  const directory = target.replace(/(?<=.)\/+$/, '');
+  return (await filesIn(state, io.files).lstat(directory)) ? undefined : mkdirHint(directory);
+};
+
 const sed: Hint = (args) => {
   const hasEmptySuffix = args.some((arg, index) => arg === '-i' && args[index + 1] === '');
   return hasEmptySuffix ? "On Linux, -i takes no separate suffix. Remove the '' after it." : undefined;
@@ -51,9 +59,11 @@ const sed: Hint = (args) => {
 /** For a program that has failed, by its name. */
 export const failureHints: Record<string, Hint> = {
   base64,
+  cp: missingTarget,
   cut,
   head: misplacedCount(() => true),
   tail: misplacedCount((args) => args.length <= 2),
   mkdir,
+  mv: missingTarget,
   sed,
 };

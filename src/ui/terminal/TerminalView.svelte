@@ -44,7 +44,6 @@
         refit = fit;
         readTranscript = transcript;
         focusTerminal = () => terminal.focus();
-        fit();
         const session = open(screen);
         terminal.onData((data) => {
           session.noteTyped?.(data);

@@ -71,8 +71,8 @@ test('only aliases that were typed at the prompt reach the next terminal', async
   }
   const files = { '.bashrc': 'alias rc=1', 'a.sh': 'alias script=1' };
   await inNewTerminal('alias kept="get pods" gone=1; unalias gone; (alias subshell=1); source a.sh; bash a.sh', files);
-  expect(await inNewTerminal('alias')).toBe("alias kept='get pods'\n");
+  expect(await inNewTerminal('alias')).toBe("alias k='kubectl'\nalias kept='get pods'\n");
   await inNewTerminal('unalias -a');
-  expect(await inNewTerminal('alias')).toBe('');
+  expect(await inNewTerminal('alias')).toBe("alias k='kubectl'\n");
   clock.close();
 });

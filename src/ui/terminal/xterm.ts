@@ -92,12 +92,15 @@ export function openXterm(element: HTMLElement): Xterm {
     // the browser's own paste reaches xterm as a paste event
     return !(command && event.key.toLowerCase() === 'v');
   });
+  function resize(): void {
+    terminal.options.fontSize = baseFontSize * (Number(style.getPropertyValue('--size')) || 1);
+    if (element.clientHeight > collapsedSize.height && element.clientWidth > collapsedSize.width) addon.fit();
+  }
+  resize();
   return {
     terminal,
-    fit: () => {
-      terminal.options.fontSize = baseFontSize * (Number(style.getPropertyValue('--size')) || 1);
-      if (element.clientHeight > collapsedSize.height && element.clientWidth > collapsedSize.width) addon.fit();
-    },
+    // Queued output was laid out for the former width, so xterm must parse it before it reflows.
+    fit: () => terminal.write('', resize),
     transcript: () => speech.transcript(),
     close: () => {
       speech.dispose();

@@ -17,7 +17,6 @@ import { apiErrorIn, explainKubectl } from './kubectl-failure.ts';
 import { liveReader } from './reader.ts';
 
 const containerClients = ['docker', 'podman', 'docker-compose'];
-const kubectlNames = ['kubectl', 'k'];
 const packageTool = /^(?:apt|apt-\w+|dpkg)$/;
 const notFoundExitCode = 127;
 const maxErrorLines = 8;
@@ -60,14 +59,14 @@ async function causeOf(failed: FailedCommand, run: CommandContext): Promise<Comm
     return explained ?? (detail.blamesOutage ? diagnoseControlPlane(reader) : undefined);
   }
   const program = programOf(failed);
-  if (kubectlNames.includes(program)) return explainKubectl(failed, run);
+  if (program === 'kubectl') return explainKubectl(failed, run);
   return containerClients.includes(program) ? explainContainerCommand(failed, run) : undefined;
 }
 
 /** The errors of cluster tools count as diagnoses in themselves, and scripts rely on the exit code that goes with one. */
 function isClusterError(failed: FailedCommand): boolean {
   const program = programOf(failed);
-  if (kubectlNames.includes(program)) return apiErrorIn(failed) !== undefined;
+  if (program === 'kubectl') return apiErrorIn(failed) !== undefined;
   const isUnsupported = failed.code === notFoundExitCode && unsupportedReason(program) !== undefined;
   return failed.detail?.from === 'tool' || packageTool.test(program) || isUnsupported;
 }

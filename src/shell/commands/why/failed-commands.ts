@@ -47,7 +47,7 @@ export interface FailedCommands {
 }
 
 /** For these, an exit code without an error message is an answer: no match, a difference, "no" or "inactive". */
-const predicate = /^(?:\[|test|read|getopts|let|command|type|which|[efp]?grep|diff|cmp|jq|k|kubectl|systemctl)$/;
+const predicate = /^(?:\[|test|read|getopts|let|command|type|which|[efp]?grep|diff|cmp|jq|kubectl|systemctl)$/;
 /** The exit code of `timeout`, which stands for the command that it stopped. */
 export const timeoutExitCode = 124;
 
