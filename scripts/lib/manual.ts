@@ -15,7 +15,7 @@ type Files = Map<string, string | Uint8Array>;
 export const manualPackages = ['docsify', 'common-tags', 'marked', 'minisearch', 'prismjs', 'tinydate'];
 
 const read = (path: string) => readFileSync(join(root, path));
-const isPage = (path: string) => /^(docs\/.+|CONTRIBUTING)\.md$/.test(path);
+const isPage = (path: string) => /^(docs\/.+|CHANGELOG|CONTRIBUTING)\.md$/.test(path);
 const lessonText = /^lessons\/(?<id>[^/]+)\/lesson\.md$/;
 
 /** Converts a path in the repository to one in the site's docs/. */
@@ -25,7 +25,7 @@ const sitePath = (path: string) => path.replace(/^docs\//, '');
 export function manualPages(): string[] {
   const names = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
   const paths = names.map((name) => `docs/${name.replaceAll('\\', '/')}`);
-  return [...paths.filter(isPage).sort(), 'CONTRIBUTING.md'];
+  return [...paths.filter(isPage).sort(), 'CHANGELOG.md', 'CONTRIBUTING.md'];
 }
 
 /**

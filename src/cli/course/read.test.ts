@@ -81,3 +81,21 @@ for (const [path, target, error] of [
     symlinkSync(target, join(course, path));
     expect(readCourse(course, site).errors.join()).toMatch(error);
   });
+
+test('a starter file in a code page is converted, with a warning, and a PDF is not', () => {
+  const { root, site } = workspace();
+  const example = exampleCourse('cloud');
+  const pdf = Buffer.from('%PDF-1.4\r\n%âãÏÓ\r\n', 'latin1');
+  writeFiles(root, {
+    ...example,
+    'course.yaml': example['course.yaml']!.replace('# files', 'files'),
+    'starter/README.md': Buffer.from('# Grüße aus München\r\n', 'latin1'),
+    'starter/notes.pdf': pdf,
+  });
+  const { warnings, starterFiles } = readCourse(root, site);
+  expect(warnings).toEqual([expect.stringContaining('README.md:1: not Unicode, so it was read as windows-1252')]);
+  expect(Object.fromEntries(starterFiles)).toEqual({
+    'README.md': Buffer.from('# Grüße aus München\n'),
+    'notes.pdf': pdf,
+  });
+});

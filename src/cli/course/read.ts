@@ -6,7 +6,6 @@ import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../les
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { checkReferences } from '../../lessons/courses/references.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
-import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
 import type { ManifestFile } from '../../manifests/manifest.ts';
 import { builtSite } from '../built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
@@ -54,13 +53,13 @@ function findCourseFile(directory: string): string {
   throw new Error(`${directory} has no course.yaml: ${advice}`);
 }
 
-/** Unicode text becomes UTF-8 with "\n", which shells and compilers need. A PDF can be text, but has byte offsets. */
-function readStarterFile(name: string, file: string): Uint8Array {
+/** Text becomes UTF-8 with "\n", which shells and compilers need. A PDF can be text, but has byte offsets. */
+function readStarterFile(name: string, file: string, problems: Problems): Uint8Array {
   checkSize(name, { file });
   const bytes = readFileSync(file);
-  const text = decodeUnicode(bytes);
-  const keepsBytes = text === undefined || isBinary(bytes) || text.startsWith('%PDF');
-  return keepsBytes ? bytes : Buffer.from(plainLines(text));
+  const isPdf = bytes.toString('latin1', 0, 4) === '%PDF';
+  const text = isPdf ? undefined : problems.decode(name, bytes);
+  return text === undefined ? bytes : Buffer.from(plainLines(text));
 }
 
 function readContents(result: CourseFolder, course: Course, problems: Problems): void {
@@ -85,7 +84,7 @@ function readContents(result: CourseFolder, course: Course, problems: Problems):
     const directory = resolveInside(folder, path);
     const skips = (name: string) => !isPublishedDotfile(directory, name) && problems.under(path).skips(name);
     for (const [name, file] of listFiles(folder, path, skips))
-      starterFiles.set(name, readStarterFile(`${path}/${name}`, file));
+      starterFiles.set(name, readStarterFile(`${path}/${name}`, file, problems));
   });
   readEach(course.manifests, (path) => result.manifests.push(...readManifests(folder, path, problems)));
   result.objects = objectsOf(result.manifests, problems);

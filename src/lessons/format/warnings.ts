@@ -72,7 +72,7 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
 }
 
 /** A link that opens a file in the editor. Captures the file's path. */
-export const editorLink = /^([\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/;
+export const editorLink = /^([\p{L}\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/u;
 
 function checkLink({ href, line }: Reference, files: Files): LessonWarning | undefined {
   const [, name] = editorLink.exec(href) ?? [];

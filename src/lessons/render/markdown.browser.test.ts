@@ -84,3 +84,7 @@ test('text in a right-to-left language keeps its code left to right', () => {
   expect(task.querySelector('span:lang(ar)')).not.toBeNull();
   expect(renderInline('', context)).toBe('');
 });
+
+test('a link opens a file whose name has an accent', () => {
+  expect(renderInline('[a](menü.yaml)')).toBe('<button type="button" data-go="menü.yaml">a</button>');
+});

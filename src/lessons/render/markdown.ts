@@ -16,7 +16,7 @@ import { inLanguage, markUntranslatable } from './language-marks.ts';
 
 /** Links to an editor file, an object or process, or the timeline. */
 const pageLink =
-  /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w-][\w./-]*\.(ya?ml|json|txt|conf|sh|py|js|ts)(#[\w.[\]"/%-]*)?)$/i;
+  /^(show:[\w./-]+|timeline:.+|([\w-]+\/)*Dockerfile|[\w%-][\w%./-]*\.(ya?ml|json|txt|conf|sh|py|js|ts)(#[\w.[\]"/%-]*)?)$/i;
 
 /** A step of another lesson, which the page opens when its URL changes. */
 export const lessonLink = /^#lesson\/[\w.-]+(\/[\w-]+)?$/;

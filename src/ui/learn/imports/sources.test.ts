@@ -136,3 +136,9 @@ test.each<[string, number, Record<string, string>, RegExp]>([
   const { get } = mockServer({ [url]: new Response('', { status, headers }) });
   await expect(fromUrl('https://github.com/o/r', get)).rejects.toThrow(message);
 });
+
+test("composes the accents in the names of a Mac's zip", async () => {
+  const archive = zip({ 'pods/lesson.md': 'pods', ['pods/files/menü.yaml'.normalize('NFD')]: 'a: 1' });
+  const texts = await fromFiles([{ name: 'mac.zip', file: new File([archive as BlobPart], 'mac.zip') }]);
+  expect(texts['pods/files/menü.yaml']).toBe('a: 1');
+});

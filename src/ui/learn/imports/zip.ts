@@ -17,8 +17,12 @@ interface ZipEntry {
   read(): Promise<Uint8Array>;
 }
 
-/** Windows PowerShell writes backslashes. */
-const normalizeFilename = (name: string) => name.replaceAll('\\', '/').replace(/^\.?\//, '');
+/** Windows PowerShell writes backslashes, and macOS writes an accent apart from its letter. */
+const normalizeFilename = (name: string) =>
+  name
+    .normalize()
+    .replaceAll('\\', '/')
+    .replace(/^\.?\//, '');
 
 async function readEntry(entry: FileEntry): Promise<Uint8Array> {
   try {
