@@ -13,13 +13,9 @@ const missingInterpreter =
 /** Adds the correction to a runtime's error about a program that it cannot execute. */
 export function addStartHint(error: unknown): never {
   if (!(error instanceof Error)) throw error;
-  if (/OCI runtime.*exec.*permission denied/is.test(error.message))
-    error.message += `
-${notExecutable}`;
+  if (/OCI runtime.*exec.*permission denied/is.test(error.message)) error.message += `\n${notExecutable}`;
   // crun found the file, but the kernel did not find what runs it.
-  else if (error.message.includes('(missing dynamic library?)'))
-    error.message += `
-${missingInterpreter}`;
+  else if (error.message.includes('(missing dynamic library?)')) error.message += `\n${missingInterpreter}`;
   throw error;
 }
 

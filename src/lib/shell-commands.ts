@@ -58,7 +58,7 @@ export const wordsOf = ({ name, suffix }: Command): string[] => (name ? textsOf(
  */
 export function shellSplit(line: string, variables?: Variables): string[] {
   const { commands, error } = parseScript(line);
-  if (error) throw new SyntaxError(error);
+  if (error) throw new SyntaxError(error.message);
   const [first, ...others] = commands;
   if (!first) return [];
   const { command, background } = first;

@@ -71,10 +71,20 @@ export function isIncomplete(text: string): boolean {
   return atEnd && errors.every((error) => incompleteInputError.test(error.message));
 }
 
+export interface ScriptError {
+  /** In bash's words. */
+  message: string;
+  pos: number;
+  hint: string | undefined;
+}
+
+/** After `]]` and `)`, bash needs no semicolon. */
+const keywordWithoutSemicolon = /^[ \t]*(if|elif|while|until|for) [^;#\n]*(?<!\]\]|[ )]) +(?<keyword>then|do)$/m;
+
 /**
  * With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`.
  */
-export function parseScript(text: string): { commands: Statement[]; error?: string; errorLine?: number } {
+export function parseScript(text: string): { commands: Statement[]; error?: ScriptError } {
   const { commands, errors } = parse(text);
   const firstError = errors?.[0];
   if (!firstError) return { commands: [...commands] };
@@ -84,10 +94,15 @@ export function parseScript(text: string): { commands: Statement[]; error?: stri
     const endsLine = lineEndOrComment.test(text.slice(end, next));
     return endsLine && !parse(text.slice(0, next)).errors?.length;
   });
+  const unparsed = text.slice(commands[lastComplete]?.end ?? 0, firstError.pos);
+  const keyword = keywordWithoutSemicolon.exec(unparsed)?.groups?.['keyword'];
   return {
     commands: commands.slice(0, lastComplete + 1),
-    error: bashErrorMessage(firstError.message, text, firstError.pos),
-    errorLine: text.slice(0, firstError.pos).split('\n').length,
+    error: {
+      message: bashErrorMessage(firstError.message, text, firstError.pos),
+      pos: firstError.pos,
+      hint: keyword && `Put a semicolon before "${keyword}".`,
+    },
   };
 }
 

@@ -81,6 +81,8 @@ export interface CommandContext {
   loops?: number;
   /** Keeps LINENO and BASH_COMMAND at the command that caused a trap. */
   inTrap?: boolean;
+  /** `source` is the text of `eval` or an alias, so errors name the line of the command that ran it. */
+  isInline?: boolean;
   /** Set for a command that another one runs for its own purposes, whose failure a bare `why` ignores. */
   internal?: boolean;
   /** The innermost running command, as a bare `why` will know it if it fails. */

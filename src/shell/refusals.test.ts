@@ -75,6 +75,8 @@ test.each<[line: string, code: number, error: string, hint: string]>([
     "s: line 2: syntax error near unexpected token `a'",
     'semicolon before "do"',
   ],
+  ["printf 'if [ a ] then\\n:\\nfi' > s; bash -n s", 2, 's: line 3: syntax error: unexpected end of file', '"then"'],
+  ['for i in 1 do\n: a\ndone', 2, "bash: syntax error near unexpected token `a'", 'semicolon before "do"'],
   ['alias ll=ls; sudo ll', 127, 'll: command not found', 'is an alias'],
 
   ['base64 -D', 1, "base64: invalid option -- 'D'", '-d'],
@@ -119,9 +121,18 @@ test.each([
   ['set -u\necho $NOPE', 's: line 2: NOPE: unbound variable'],
   ['\n\ncd nowhere', 's: line 3: cd: nowhere: No such file or directory'],
   ['f() {\n  nope\n}\n\nf', 's: line 2: nope: command not found'],
+  [':\n\nwhile read l; do :; done < nofile', 's: line 3: nofile: No such file or directory'],
+  ['set -u\n\nfor i in $NOPE; do :; done', 's: line 3: NOPE: unbound variable'],
+  [':\n:\neval nope', 's: line 3: nope: command not found'],
+  ['f() {\n  nope\n}\neval f', 's: line 2: nope: command not found'],
+  ['if [[ a ]] then\n  :\nfi\nfi', "s: line 4: syntax error near unexpected token `fi'"],
   ['\na=$(nope)', 's: line 2: nope: command not found'],
 ])('an error in the script %j names its line', async (text, error) => {
   expect((await run('bash s', { s: text })).lines).toEqual([error]);
+});
+
+test.each(['cp nofile a/', 'mkdir d; cp d a/'])('%s gets no hint about its target', async (line) => {
+  expect(await run(line)).toMatchObject({ code: 1, hints: [] });
 });
 
 test('a global flag of Compose after the subcommand gets its correction', async () => {

@@ -117,6 +117,9 @@ const keywords = '! [[ ]] { } case coproc do done elif else esac fi for function
   ' ',
 );
 
+/** The aliases with which every prompt starts. */
+export const defaultAliases: ReadonlyMap<string, string> = new Map([['k', 'kubectl']]);
+
 type Meaning = [kind: string, description: string];
 
 /** What a name stands for in the shell itself, in order of precedence. */

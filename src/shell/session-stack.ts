@@ -6,7 +6,7 @@ import type { NodeClient } from '../cluster/node-client.ts';
 import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
 import { interruptedExitCode } from '../lib/exit-codes.ts';
-import { parseScript, plainText } from '../lib/shell-parser.ts';
+import { parseScript, plainText, type ScriptError } from '../lib/shell-parser.ts';
 import { readBashrc } from './bashrc.ts';
 import { reap } from './builtins/jobs.ts';
 import { type CommandContext, ControlFlow, type ShellIo } from './command.ts';
@@ -20,7 +20,7 @@ import { runAll } from './interpreter/output-file.ts';
 import { State } from './interpreter/state.ts';
 import { Input, type Output } from './interpreter/streams.ts';
 import { programPaths } from './program-files.ts';
-import { programNames } from './registry.ts';
+import { defaultAliases, programNames } from './registry.ts';
 
 interface Session {
   state: State;
@@ -57,7 +57,7 @@ function storableOutput(output: Output, io: ShellIo): Output | 1 | 2 {
 }
 
 function newSession(state: State, node?: NodeClient): Session {
-  state.aliases.set('k', 'kubectl');
+  state.aliases.inherit(defaultAliases);
   return { state, node, outputs: new Map(), inputs: new Map() };
 }
 
@@ -130,7 +130,7 @@ export class SessionStack {
     }
     machine.programPaths = new Set(programPaths(programNames));
     this.left = false;
-    let syntaxError: string | undefined;
+    let syntaxError: ScriptError | undefined;
     const script: Script = { source: plainText(text), pending: [], input: Input.from(io.stdin, io.tty !== undefined) };
     if (openingFence.test(script.source)) {
       io.hint?.('The lines with three backticks are a Markdown code fence: paste only the commands between them.');
@@ -158,7 +158,10 @@ export class SessionStack {
         this.#fail(io, connectionLost(node), sshFailure);
       }
     } while ((script.pending.length > 0 || awaitsBashrc()) && !this.left);
-    if (syntaxError && !this.left && !io.signal?.aborted) this.#fail(io, `bash: ${syntaxError}\n`, syntaxErrorExitCode);
+    if (syntaxError && !this.left && !io.signal?.aborted) {
+      this.#fail(io, `bash: ${syntaxError.message}\n`, syntaxErrorExitCode);
+      if (syntaxError.hint) io.hint?.(syntaxError.hint);
+    }
     reap(this.#current.state, io);
     if (machine.jobs.length === 0) {
       machine.passing.clear();

@@ -24,6 +24,7 @@ import { errorSource } from './interpreter/call-stack.ts';
 import { callFunction, runNext } from './interpreter/execute.ts';
 import { abortLine } from './interpreter/limits.ts';
 import { ansiQuoted, singleQuoted } from './interpreter/quoting.ts';
+import { reportSyntaxError } from './interpreter/syntax-error.ts';
 import { lookUp } from './registry.ts';
 import { SessionStack } from './session-stack.ts';
 
@@ -33,7 +34,6 @@ const exitCodes = { misuse: 2, notFound: 127, interrupted: 130 };
 const minLengthForSuggestion = 3;
 const maxDepth = 200;
 const downloaders = /(^|\/)(curl|wget|kubectl|kustomize|helm)$/;
-const keywordWithoutSemicolon = /^[ \t]*(if|elif|while|until|for) [^;\n]* (?<keyword>then|do)$/m;
 const apiClients = /^(kubectl|helm|addons)$/;
 
 /** Runs one command given as words: an alias, a function, a program, or a file of the editor. */
@@ -50,7 +50,11 @@ async function runWords(words: string[], { lookup, ...caller }: CommandContext):
     // After an alias that ends in a blank, such as sudo='sudo ', the next word can be an alias too.
     const next = alias.endsWith(' ') ? state.aliases.get(args[0] ?? '') : undefined;
     if (next !== undefined) quoted[0] = next;
-    return await runText([alias, ...quoted].join(' '), { ...run, activeAliases: [...activeAliases, name] });
+    return await runText([alias, ...quoted].join(' '), {
+      ...run,
+      activeAliases: [...activeAliases, name],
+      isInline: true,
+    });
   }
   const shellFunction = lookup === 'command' ? undefined : state.functions.get(name);
   if (shellFunction) return await callFunction(name, shellFunction, args, caller);
@@ -113,14 +117,10 @@ function reportNotFound(words: string[], run: CommandContext): number {
 }
 
 async function runText(source: string, run: CommandContext): Promise<number> {
-  const { commands: pending, error, errorLine } = parseScript(source);
+  const { commands: pending, error } = parseScript(source);
   let code = 0;
   while (pending.length > 0) code = await runNext(pending, { ...run, source });
-  if (!error) return code;
-  err(run, `${errorSource(run.state, errorLine)}: ${error}\n`);
-  const keyword = keywordWithoutSemicolon.exec(source)?.groups?.keyword;
-  if (keyword) run.io.hint?.(`Put a semicolon before "${keyword}".`);
-  return exitCodes.misuse;
+  return error ? reportSyntaxError(error, source, run) : code;
 }
 
 export class Shell extends SessionStack {

@@ -114,7 +114,7 @@ function linkChecker({ site, source }: Target, find: FindLesson) {
     const decoded = attempt(() => decodeURI(href)) ?? href;
     const { name, step } = lessonLink.exec(decoded)?.groups ?? {};
     if (!name) {
-      if (uncheckedLink.test(href) || editorLink.test(href)) return undefined;
+      if (uncheckedLink.test(href) || editorLink.test(decoded)) return undefined;
       const path = href.replace(/[#?].*/, '');
       return existsSync(join(site, path)) ? undefined : `the site has no ${href}: use a full URL`;
     }

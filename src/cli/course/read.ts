@@ -6,6 +6,7 @@ import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../les
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { checkReferences } from '../../lessons/courses/references.ts';
 import { plainLines } from '../../lib/encoding/text.ts';
+import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
 import type { ManifestFile } from '../../manifests/manifest.ts';
 import { builtSite } from '../built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
@@ -53,13 +54,16 @@ function findCourseFile(directory: string): string {
   throw new Error(`${directory} has no course.yaml: ${advice}`);
 }
 
+/** Only these may be in a code page. Another file that is not Unicode may be data, or declare its encoding. */
+const documentName = /\.(md|txt|ya?ml)$/i;
+
 /** Text becomes UTF-8 with "\n", which shells and compilers need. A PDF can be text, but has byte offsets. */
 function readStarterFile(name: string, file: string, problems: Problems): Uint8Array {
   checkSize(name, { file });
   const bytes = readFileSync(file);
-  const isPdf = bytes.toString('latin1', 0, 4) === '%PDF';
-  const text = isPdf ? undefined : problems.decode(name, bytes);
-  return text === undefined ? bytes : Buffer.from(plainLines(text));
+  const text = documentName.test(name) ? problems.decode(name, bytes) : decodeUnicode(bytes);
+  const keepsBytes = text === undefined || isBinary(bytes) || text.startsWith('%PDF');
+  return keepsBytes ? bytes : Buffer.from(plainLines(text));
 }
 
 function readContents(result: CourseFolder, course: Course, problems: Problems): void {

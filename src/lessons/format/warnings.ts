@@ -1,6 +1,7 @@
 // Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
 
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { attempt } from '../../lib/errors.ts';
 import { answerVariable } from '../checks/condition.ts';
 import { isExamTask, variableNames } from '../exams/template.ts';
 import { outline, parseLesson } from './format.ts';
@@ -72,10 +73,10 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
 }
 
 /** A link that opens a file in the editor. Captures the file's path. */
-export const editorLink = /^([\p{L}\w./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/u;
+export const editorLink = /^([\p{L}\p{M}\w ./-]+\.(?:ya?ml|json|conf|sh|py|js|ts|txt)|(?:[\w-]+\/)*Dockerfile)(?:#|$)/u;
 
 function checkLink({ href, line }: Reference, files: Files): LessonWarning | undefined {
-  const [, name] = editorLink.exec(href) ?? [];
+  const [, name] = editorLink.exec(attempt(() => decodeURI(href)) ?? href) ?? [];
   if (!name || files.has(`files/${name}`)) return undefined;
   return textWarning(line, `the linked file ${name} is not in files/`);
 }

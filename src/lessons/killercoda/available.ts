@@ -4,7 +4,7 @@ import { parseImageReference } from '../../cri/image-reference.ts';
 import type { FetchFile } from '../../env/download.ts';
 import { BundledRegistry } from '../../image-store/bundled-registry.ts';
 import { chooseImage } from '../../image-store/catalogue.ts';
-import { hasCommand } from '../../shell/registry.ts';
+import { defaultAliases, hasCommand } from '../../shell/registry.ts';
 import { nodePrograms } from './node-programs.ts';
 import type { Available } from './requirements.ts';
 
@@ -18,7 +18,7 @@ export async function loadAvailable(fetchAsset: FetchFile = (path, init) => fetc
     return Boolean(chooseImage(images.flat(), { ...image, repository }));
   };
   return {
-    hasCommand: (name) => hasCommand(name) || nodePrograms.has(name),
+    hasCommand: (name) => hasCommand(name) || nodePrograms.has(name) || defaultAliases.has(name),
     hasImage: images ? hasImage : undefined,
   };
 }

@@ -67,7 +67,7 @@ async function source(args: string[], run: CommandContext): Promise<number> {
   const popCall = pushCall(run.state, 'source', args[0]);
   try {
     if (release) run.state.setArguments(args.slice(1));
-    return await run.script(text, run);
+    return await run.script(text, { ...run, isInline: false });
   } catch (error) {
     if (error instanceof ControlFlow && error.kind === 'return') return error.count;
     throw error;
@@ -201,7 +201,7 @@ export const builtins: Record<string, ShellCommand> = {
     run.state.positional = positional.slice(count);
     return 0;
   },
-  eval: (args, run) => run.script(args.join(' '), run),
+  eval: (args, run) => run.script(args.join(' '), { ...run, isInline: true }),
   exec: async (args, run) => {
     if (args.length === 0) return 0;
     const code = await run.words(args, { ...run, lookup: 'command' });

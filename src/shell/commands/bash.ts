@@ -7,6 +7,7 @@ import { set } from '../builtins/set.ts';
 import { type CommandContext, err, hintAfterError, out } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { runUntilExit } from '../interpreter/exit.ts';
+import { reportSyntaxError } from '../interpreter/syntax-error.ts';
 import { isProgramFile } from '../program-files.ts';
 import { hasWindowsLineEndings, lineEndingHint } from './unsupported.ts';
 
@@ -65,8 +66,7 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
 
   if (letters.includes('n')) {
     const { error } = parseScript(text);
-    if (error) throw new SyntaxError(error);
-    return 0;
+    return error ? reportSyntaxError(error, text, { ...run, state, isInline: false }) : 0;
   }
 
   // `set -e` applies inside the script even if the caller uses it as a condition.
@@ -75,6 +75,7 @@ export async function script(args: string[], run: CommandContext): Promise<numbe
     state,
     inCondition: false,
     inTrap: false,
+    isInline: false,
     loops: 0,
     outputs: new Map(run.outputs),
     inputs: new Map(run.inputs),

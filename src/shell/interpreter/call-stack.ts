@@ -2,14 +2,14 @@
 
 import type { State } from './state.ts';
 
-export function lineOf({ command }: Pick<State, 'command'>): string {
-  const precedingText = command?.source.slice(0, command.node.pos) ?? '';
-  return String(precedingText.split('\n').length);
-}
+const lineAt = (source: string, pos: number) => source.slice(0, pos).split('\n').length;
+
+export const lineOf = ({ command }: Pick<State, 'command'>): string =>
+  String(lineAt(command?.source ?? '', command?.node.pos ?? 0));
 
 /** What the shell's own errors start with: the place in a script file, or else the shell's name. */
-export const errorSource = (state: State, line?: number): string =>
-  state.file ? `${state.file}: line ${line ?? lineOf(state)}` : 'bash';
+export const errorSource = ({ file, place }: State): string =>
+  file ? `${file}: line ${lineAt(place.source, place.pos)}` : 'bash';
 
 /** Enters a function or sourced file whose commands are in `file`. Returns a function that leaves it. */
 export function pushCall(state: State, name: string, file: string | undefined): () => void {

@@ -232,7 +232,8 @@ async function runStages(
   return await Promise.all(running);
 }
 
-function setCurrentCommand(given: CommandNode, { state, source = '', inTrap }: CommandContext): void {
+function setCurrentCommand(given: CommandNode, { state, source = '', inTrap, isInline }: CommandContext): void {
+  if (!inTrap && !isInline) state.place = { source, pos: given.pos };
   const node = given.type === 'Redirected' ? given.command : given;
   if (!inTrap && (node.type.endsWith('Command') || node.type === 'Subshell')) state.command = { node, source };
 }
@@ -322,7 +323,7 @@ export async function callFunction(
   const popCall = pushCall(state, name, file);
   try {
     state.setArguments(args);
-    const code = await runCommandOrList(body, { ...run, source, loops: 0 });
+    const code = await runCommandOrList(body, { ...run, source, loops: 0, isInline: false });
     return await runTrap('RETURN', code, run);
   } catch (error) {
     if (error instanceof ControlFlow && error.kind === 'return') return await runTrap('RETURN', error.count, run);

@@ -101,6 +101,8 @@ export class State {
   lastArgument = '';
   /** The current command, for BASH_COMMAND and LINENO. */
   command: { node: CommandNode; source: string } | undefined;
+  /** The position in `file` that an error names. */
+  place = { source: '', pos: 0 };
   options = { ...defaultOptions };
   umask = 0o022;
   subshellDepth = 0;
@@ -199,6 +201,7 @@ export class State {
     copy.host = this.host;
     copy.lastExit = this.lastExit;
     copy.command = this.command;
+    copy.place = this.place;
     copy.lastArgument = this.lastArgument;
     copy.options = { ...this.options };
     copy.umask = this.umask;

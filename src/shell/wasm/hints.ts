@@ -44,9 +44,9 @@ const mkdir: Hint = async (args, { state, io }) => {
   return undefined;
 };
 
-const missingTarget: Hint = async (args, { state, io }) => {
+const missingTarget: Hint = async (args, { state, io, command }) => {
   const target = args.at(-1) ?? '';
-  if (!target.endsWith('/')) return undefined;
+  if (!target.endsWith('/') || !command?.errors.includes(`'${target}'`)) return undefined;
   const directory = target.replace(/(?<=.)\/+$/, '');
   return (await filesIn(state, io.files).lstat(directory)) ? undefined : mkdirHint(directory);
 };

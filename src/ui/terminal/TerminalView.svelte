@@ -32,11 +32,11 @@
     void import('./xterm.ts').then(
       ({ openXterm }) => {
         if (isUnmounted) return;
-        const { terminal, fit, transcript, close } = openXterm(box);
+        const { terminal, write, fit, transcript, close } = openXterm(box);
         terminal.textarea?.setAttribute('aria-description', 'F2 shows the output as text. F6 leaves the terminal.');
         disposers.push(close);
         const screen: Screen = {
-          write: (data) => terminal.write(data),
+          write,
           columns: () => terminal.cols,
           rows: () => terminal.rows,
         };
@@ -44,6 +44,7 @@
         refit = fit;
         readTranscript = transcript;
         focusTerminal = () => terminal.focus();
+        fit();
         const session = open(screen);
         terminal.onData((data) => {
           session.noteTyped?.(data);

@@ -41,6 +41,8 @@ const collapsedSize = { width: 40, height: 20 };
 
 export interface Xterm {
   terminal: Terminal;
+  /** Use this instead of `terminal.write`. */
+  write(data: string | Uint8Array): void;
   fit(): void;
   transcript(): Transcript;
   close(): void;
@@ -92,15 +94,28 @@ export function openXterm(element: HTMLElement): Xterm {
     // the browser's own paste reaches xterm as a paste event
     return !(command && event.key.toLowerCase() === 'v');
   });
-  function resize(): void {
+
+  // Queued output was laid out for the present width, so a resize waits until xterm has parsed it.
+  let queuedWrites = 0;
+  let isFitDue = false;
+  function fit(): void {
+    isFitDue = queuedWrites > 0;
+    if (isFitDue) return;
     terminal.options.fontSize = baseFontSize * (Number(style.getPropertyValue('--size')) || 1);
     if (element.clientHeight > collapsedSize.height && element.clientWidth > collapsedSize.width) addon.fit();
   }
-  resize();
+  function write(data: string | Uint8Array): void {
+    queuedWrites++;
+    terminal.write(data, () => {
+      queuedWrites--;
+      if (isFitDue) fit();
+    });
+  }
+
   return {
     terminal,
-    // Queued output was laid out for the former width, so xterm must parse it before it reflows.
-    fit: () => terminal.write('', resize),
+    write,
+    fit,
     transcript: () => speech.transcript(),
     close: () => {
       speech.dispose();

@@ -67,7 +67,7 @@ const unsupported = ({ type }: ast.SyntaxNode) => new Unsupported(constructNames
 /** Throws Unsupported if the script is invalid or leaves the subset. */
 export function stepsOfScript(script: string): Step[] {
   const { commands, error } = parseScript(script);
-  if (error) throw new Unsupported(`an invalid script (${error})`);
+  if (error) throw new Unsupported(`an invalid script (${error.message})`);
   return toSteps(commands);
 }
 

@@ -27,7 +27,7 @@ async function namespacesOf(failed: FailedCommand, run: CommandContext): Promise
   if (detail?.from === 'wait') return detail.objects.map(({ namespace }) => namespace);
   // These errors also occur for a namespace that never existed, or because it is being deleted.
   const mayNeverHaveExisted = !apiErrorIn(failed) || /namespaces "[^"]*" not found|forbidden/.test(errors);
-  const isKubectl = /^(?:k|kubectl)$/.test(programOf(failed));
+  const isKubectl = programOf(failed) === 'kubectl';
   return isKubectl && !mayNeverHaveExisted ? [namespaceIn(words.slice(1))] : [];
 }
 

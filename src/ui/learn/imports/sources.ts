@@ -112,9 +112,9 @@ export async function fromFiles(files: readonly { name: string; file: File }[], 
   const [only] = files;
   if (files.length === 1 && only && /\.zip$/i.test(only.name)) return unzip(await bytesOf(only.file), onGuess);
   return readLessons(
-    files.map(({ name, file }) => ({ path: name, size: file.size })),
+    files.map(({ name, file }) => ({ path: name.normalize(), size: file.size })),
     async (path) => {
-      const found = files.find(({ name }) => name === path);
+      const found = files.find(({ name }) => name.normalize() === path);
       return found && bytesOf(found.file);
     },
     onGuess,
