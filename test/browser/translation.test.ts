@@ -4,12 +4,10 @@
 import { flushSync, mount, unmount } from 'svelte';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { guardAgainstTranslators } from '../../src/ui/app/translation/guard.ts';
-import { hookSiblingReads } from '../../src/ui/app/translation/sibling-hook.ts';
 import Blocks from '../../src/ui/app/translation/testing/Blocks.svelte';
 import { startTranslator, type TranslatorName, translatorNames, untranslated } from '../support/translator.ts';
 
 document.documentElement.lang = 'en';
-hookSiblingReads();
 
 function show(translate: boolean) {
   const target = Object.assign(document.createElement('div'), { translate });

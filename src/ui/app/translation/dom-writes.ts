@@ -51,3 +51,17 @@ export function interceptAnchorReads(beforeRead: (anchor: Node) => void): void {
     },
   });
 }
+
+/**
+ * Svelte removes or moves a block by following `nextSibling` from its first node, before it calls any DOM method. It
+ * saves the native getter when it is imported, and runs it with `call`, so this intercepts that method.
+ */
+export function interceptSiblingReads(beforeRead: (node: Node) => void): void {
+  const read = Object.getOwnPropertyDescriptor(Node.prototype, 'nextSibling')?.get as (this: Node) => Node | null;
+  Object.defineProperty(read, 'call', {
+    value(node: Node) {
+      beforeRead(node);
+      return node.nextSibling;
+    },
+  });
+}

@@ -4,9 +4,8 @@
 // a translated element, this module puts the original nodes back. The translator then finds new text, and translates
 // it. Only the page's own changes bring back the original text, so the two cannot loop.
 
-import { interceptAnchorReads, interceptWrites } from './dom-writes.ts';
+import { interceptAnchorReads, interceptSiblingReads, interceptWrites } from './dom-writes.ts';
 import { Originals } from './originals.ts';
-import { siblingHook } from './sibling-hook.ts';
 
 const probeText = 'This page can be translated.';
 /** Edge sets this attribute on each element that it translates. */
@@ -34,7 +33,7 @@ class Guard {
   constructor(observer: MutationObserver) {
     this.#observer = observer;
     const beforeRead = (node: Node) => this.#update(() => this.#originals.restoreSiblings(node));
-    siblingHook.beforeRead = beforeRead;
+    interceptSiblingReads(beforeRead);
     interceptAnchorReads(beforeRead);
     interceptWrites((receiver, scope, args, write) => {
       if (this.#isRestoring) return write();
@@ -76,10 +75,7 @@ class Guard {
   }
 }
 
-/**
- * Until a translator appears, this only observes: its first changes can be undone only if they were recorded.
- * Requires `hookSiblingReads`.
- */
+/** Until a translator appears, this only observes: its first changes can be undone only if they were recorded. */
 export function guardAgainstTranslators(): void {
   const root = document.documentElement;
   const probe = addProbe();

@@ -1,10 +1,7 @@
-// The part of the translation guard that has to run before the first mount.
-
-import { hookSiblingReads } from './sibling-hook.ts';
+// Loads the translation guard.
 
 /** Returns a function to await before mounting. It waits for the guard only if the loading screen is translated. */
 export function prepareForTranslation(): () => Promise<void> | undefined {
-  hookSiblingReads();
   const guarding = import('./guard.ts').then(
     ({ guardAgainstTranslators }) => guardAgainstTranslators(),
     // watchLoadFailures reports it, and an untranslated page does not need it.
