@@ -4,7 +4,7 @@
 import { isMainThread, workerData } from 'node:worker_threads';
 
 // Everything else is imported after this check, because an older Node.js may fail to load it.
-if (Number.parseInt(process.version.slice(1), 10) < 26) {
+if (isMainThread && Number.parseInt(process.version.slice(1), 10) < 26) {
   console.error(`drydock needs Node.js 26 or newer. This is ${process.version}.`);
   process.exit(1);
 }

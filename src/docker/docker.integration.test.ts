@@ -81,7 +81,8 @@ CMD ["./start.sh"]`,
     const build = 'docker build -t shebang -f - shebang';
     expect(await failure(build, dockerfile('RUN /hello.sh'))).toContain('Use #!/bin/sh and LF');
     await ok(build, dockerfile('CMD ["/hello.sh"]'));
-    expect(await failure('docker run --rm shebang')).toContain('Use #!/bin/sh and LF');
+    const { hints } = await cluster.sh('docker run --rm shebang');
+    expect(hints).toEqual([expect.stringContaining('Use #!/bin/sh and LF')]);
   });
 
   test('a script without the execute bit fails, with a hint that `why` gives too', async () => {

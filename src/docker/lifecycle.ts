@@ -3,7 +3,7 @@
 import { fullName } from '../cri/image-reference.ts';
 import { type ContainerOptions, type ContainerRecord, familiarName } from '../dockerd/api.ts';
 import { resourceWarnings } from '../dockerd/resources.ts';
-import { addStartHint } from '../image-builder/hints.ts';
+import { addStartHint, interpreterError, missingInterpreter } from '../image-builder/hints.ts';
 import { relayAttached } from './attach.ts';
 import { prepareMounts, serveBindMounts } from './bind-mounts.ts';
 import { type Context, DaemonClient, DaemonError, getImage } from './client.ts';
@@ -73,8 +73,15 @@ export async function startAttached(
   const { options, status } = container;
   try {
     const process = await launch(context, container, () => daemon.open('startAttached', status.id));
-    const code = await relayAttached(io, process, { stdin, tty: options.tty, detachKeys });
+    let firstOutput: string | undefined;
+    const watched = (write: Context['io']['stdout']) => (data: string | Uint8Array) => {
+      firstOutput ??= typeof data === 'string' ? data : new TextDecoder().decode(data);
+      return write(data);
+    };
+    const outputs = { stdout: watched(io.stdout), stderr: watched(io.stderr) };
+    const code = await relayAttached({ ...io, ...outputs }, process, { stdin, tty: options.tty, detachKeys });
     if (code === undefined) return 0;
+    if (code !== 0 && interpreterError.test(firstOutput ?? '')) io.hint?.(missingInterpreter);
     await daemon.call('wait', status.id).catch(() => {}); // already removed
     return code;
   } catch (error) {

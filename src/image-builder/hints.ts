@@ -7,15 +7,17 @@ export const noInternet = `This step needs the internet. Builds reach only the P
 export const notExecutable =
   'The program may not be executable. Run chmod +x on its file and build again, or copy it with COPY --chmod=755.';
 
-const missingInterpreter =
+export const missingInterpreter =
   'If the file is a script, its #! line names a program that the image lacks, or has a Windows line ending. Use #!/bin/sh and LF line endings, and build again.';
 
-/** Adds the correction to a runtime's error about a program that it cannot execute. */
+/** What crun prints, as the container's only output, if the kernel does not find the program that runs a file. */
+export const interpreterError = /^exec container process \(missing dynamic library\?\)/;
+
+/** Adds the correction to a runtime's error about a program that it may not execute. */
 export function addStartHint(error: unknown): never {
-  if (!(error instanceof Error)) throw error;
-  if (/OCI runtime.*exec.*permission denied/is.test(error.message)) error.message += `\n${notExecutable}`;
-  // crun found the file, but the kernel did not find what runs it.
-  else if (error.message.includes('(missing dynamic library?)')) error.message += `\n${missingInterpreter}`;
+  if (error instanceof Error && /OCI runtime.*exec.*permission denied/is.test(error.message)) {
+    error.message += `\n${notExecutable}`;
+  }
   throw error;
 }
 
@@ -50,6 +52,7 @@ const hints: { pattern: RegExp; hint: string }[] = [
     hint: `This image lacks that toolchain. If no bundled image has it, ${buildWithDocker}.`,
   },
   { pattern: /sh: .*\/\S+\.sh: not found/, hint: `Check the path. ${missingInterpreter}` },
+  { pattern: interpreterError, hint: missingInterpreter },
   // The image lacks the package manager.
   { pattern: /No module named pip\b|\b(pip3?|np[mx]|cpanm?|pecl): (command )?not found/, hint: noInternet },
 ];
