@@ -78,8 +78,9 @@ export interface ScriptError {
   hint: string | undefined;
 }
 
-/** After `]]` and `)`, bash needs no semicolon. */
-const keywordWithoutSemicolon = /^[ \t]*(if|elif|while|until|for) [^;#\n]*(?<!\]\]|[ )]) +(?<keyword>then|do)$/m;
+/** After `]]` and `))`, bash needs no semicolon. */
+const keywordWithoutSemicolon =
+  /^[ \t]*(if|elif|while|until|for) ([^;#\n]|(?<! )#)*(?<!\]\]|\)\)| ) +(?<keyword>then|do)$/m;
 
 /**
  * With a syntax error, `commands` are those of the complete lines before it, which bash runs before it reports `error`.

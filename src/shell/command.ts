@@ -81,7 +81,7 @@ export interface CommandContext {
   loops?: number;
   /** Keeps LINENO and BASH_COMMAND at the command that caused a trap. */
   inTrap?: boolean;
-  /** `source` is the text of `eval` or an alias, so errors name the line of the command that ran it. */
+  /** `source` is the text of `eval`, an alias or a trap, so errors name the line of the command that ran it. */
   isInline?: boolean;
   /** Set for a command that another one runs for its own purposes, whose failure a bare `why` ignores. */
   internal?: boolean;

@@ -77,6 +77,7 @@ test.each<[line: string, code: number, error: string, hint: string]>([
   ],
   ["printf 'if [ a ] then\\n:\\nfi' > s; bash -n s", 2, 's: line 3: syntax error: unexpected end of file', '"then"'],
   ['for i in 1 do\n: a\ndone', 2, "bash: syntax error near unexpected token `a'", 'semicolon before "do"'],
+  ['for i in $(seq $#) do\n: a\ndone', 2, "bash: syntax error near unexpected token `a'", 'semicolon before "do"'],
   ['alias ll=ls; sudo ll', 127, 'll: command not found', 'is an alias'],
 
   ['base64 -D', 1, "base64: invalid option -- 'D'", '-d'],
@@ -126,6 +127,8 @@ test.each([
   [':\n:\neval nope', 's: line 3: nope: command not found'],
   ['f() {\n  nope\n}\neval f', 's: line 2: nope: command not found'],
   ['if [[ a ]] then\n  :\nfi\nfi', "s: line 4: syntax error near unexpected token `fi'"],
+  ['f() {\n  :\n}\neval "f; nope"', 's: line 4: nope: command not found'],
+  ['f() {\n  nope\n}\ntrap f EXIT\n:', 's: line 2: nope: command not found'],
   ['\na=$(nope)', 's: line 2: nope: command not found'],
 ])('an error in the script %j names its line', async (text, error) => {
   expect((await run('bash s', { s: text })).lines).toEqual([error]);

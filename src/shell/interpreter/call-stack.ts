@@ -13,12 +13,13 @@ export const errorSource = ({ file, place }: State): string =>
 
 /** Enters a function or sourced file whose commands are in `file`. Returns a function that leaves it. */
 export function pushCall(state: State, name: string, file: string | undefined): () => void {
-  const { calls, command, file: callerFile } = state;
+  const { calls, command, place, file: callerFile } = state;
   state.calls = [{ name, command, callerFile }, ...calls];
   state.file = file;
   return () => {
     state.calls = calls;
     state.file = callerFile;
+    state.place = place;
   };
 }
 

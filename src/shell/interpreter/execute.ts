@@ -233,7 +233,7 @@ async function runStages(
 }
 
 function setCurrentCommand(given: CommandNode, { state, source = '', inTrap, isInline }: CommandContext): void {
-  if (!inTrap && !isInline) state.place = { source, pos: given.pos };
+  if (!isInline) state.place = { source, pos: given.pos };
   const node = given.type === 'Redirected' ? given.command : given;
   if (!inTrap && (node.type.endsWith('Command') || node.type === 'Subshell')) state.command = { node, source };
 }

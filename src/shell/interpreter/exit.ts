@@ -42,6 +42,7 @@ export async function runTrap(signal: string, code: number, run: CommandContext)
       signal: run.signal?.aborted ? run.io.hangup : run.signal,
       inCondition: true,
       inTrap: true,
+      isInline: true,
     });
   } catch (error) {
     if (!(error instanceof ControlFlow)) throw error;

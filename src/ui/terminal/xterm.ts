@@ -106,10 +106,16 @@ export function openXterm(element: HTMLElement): Xterm {
   }
   function write(data: string | Uint8Array): void {
     queuedWrites++;
-    terminal.write(data, () => {
+    try {
+      terminal.write(data, () => {
+        queuedWrites--;
+        if (isFitDue) fit();
+      });
+    } catch (error) {
+      // xterm discards a write when its buffer is full.
       queuedWrites--;
-      if (isFitDue) fit();
-    });
+      throw error;
+    }
   }
 
   return {
