@@ -1,5 +1,4 @@
-// Replaces fs.cpSync and fs.cp. On Windows, their native code has crashed, or copied nothing, if a
-// path was not ASCII.
+// Replaces fs.cpSync and fs.cp. On Windows, their native code has crashed, or copied nothing, if a path was not ASCII.
 
 import { copyFileSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -19,6 +19,7 @@ import { close, runTrap } from './interpreter/exit.ts';
 import { runAll } from './interpreter/output-file.ts';
 import { State } from './interpreter/state.ts';
 import { Input, type Output } from './interpreter/streams.ts';
+import { syntaxErrorExitCode } from './interpreter/syntax-error.ts';
 import { programPaths } from './program-files.ts';
 import { defaultAliases, programNames } from './registry.ts';
 
@@ -40,7 +41,6 @@ interface Script {
 
 type Interpreter = Pick<CommandContext, 'words' | 'script'>;
 
-const syntaxErrorExitCode = 2;
 const maxSessions = 32;
 /** As in bash, a fenced block runs as a command substitution, and its output as a command. */
 const openingFence = /^\s*```[\w-]*[ \t]*\n/;

@@ -5,6 +5,7 @@ import { formatImageReference, parseImageReference } from '../../cri/image-refer
 import type { Course } from '../../lessons/courses/format.ts';
 import { loadAvailable } from '../../lessons/killercoda/available.ts';
 import { imagePattern } from '../../lessons/killercoda/requirements.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { siteFetch } from '../course/site-files.ts';
 
 export type ImageOrigin = (image: string) => 'course' | 'bundled' | undefined;
@@ -55,7 +56,7 @@ export function* missingImages(
       const isMeantToFail = deliberatelyMissing.test(image);
       if (isMeantToFail || known.has(fullName(image)) || originOf(image)) continue;
       const end = match.index + match[0].length;
-      const line = text.slice(0, end).split('\n').length;
+      const line = lineAt(text, end);
       yield { file, line, image };
     }
   }

@@ -9,6 +9,7 @@ import { type CourseObject, objectId, objectName } from '../../lessons/courses/p
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { isManifestName, sizeProblem, splitDocuments } from '../../manifests/limits.ts';
 import type { ManifestFile } from '../../manifests/manifest.ts';
 import { parseManifests } from '../../manifests/parse.ts';
@@ -35,12 +36,12 @@ function manifestPaths(folder: string, path: string): [string, string][] {
 function checkDocuments({ name, text, manifests }: ManifestFile): void {
   let firstLine = 1;
   for (const part of splitDocuments(text)) {
-    const lineAt = (offset: number) => firstLine + part.slice(0, offset).split('\n').length - 1;
-    const nextLine = lineAt(part.length);
+    const lineInFile = (offset: number) => firstLine + lineAt(part, offset) - 1;
+    const nextLine = lineInFile(part.length);
     for (const document of parseAllDocuments(part, goYamlOptions)) {
       const [error] = document.errors;
-      if (error) throw new LessonError(name, lineAt(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}`);
-      const line = lineAt(document.contents?.range?.[0] ?? 0);
+      if (error) throw new LessonError(name, lineInFile(error.pos[0]), `invalid YAML: ${error.message.split('\n')[0]}`);
+      const line = lineInFile(document.contents?.range?.[0] ?? 0);
       let value: unknown;
       try {
         value = jsonOfDocument(document);

@@ -2,6 +2,7 @@
 // line by line, because such text often does not parse. The content of block scalars is preserved.
 
 import { findType, typeNames } from '../../api/schema/schema.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import type { Edit, Finding } from './finding.ts';
 
 const blanks = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
@@ -221,5 +222,5 @@ export function characterFindings(text: string): Finding[] {
  */
 export const pasteHints = (text: string): string =>
   characterFindings(text)
-    .map(({ start, message }) => `\nLine ${text.slice(0, start).split('\n').length}: ${message}`)
+    .map(({ start, message }) => `\nLine ${lineAt(text, start)}: ${message}`)
     .join('');

@@ -8,6 +8,7 @@ import { goYamlOptions, jsonOfDocument } from '../../api/serializer/yaml-text.ts
 import { CliError } from '../../command/errors.ts';
 import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { lineAt } from '../../lib/line-at.ts';
 
 const keyColon = /:(\s|$)/;
 
@@ -18,7 +19,7 @@ export function yamlMessage(error: YAMLError, text: string): string {
   // An over-indented key continues the previous line's value, and go-yaml fails at its colon.
   const colon = error.code === 'BLOCK_AS_IMPLICIT_KEY' ? text.slice(error.pos[0]).search(keyColon) : 0;
   const offset = error.pos[0] + Math.max(colon, 0);
-  const line = text.slice(0, offset).split('\n').length;
+  const line = lineAt(text, offset);
   const goMessages: Record<string, string> = {
     BLOCK_AS_IMPLICIT_KEY: 'mapping values are not allowed in this context',
     TAB_AS_INDENT: 'found character that cannot start any token',

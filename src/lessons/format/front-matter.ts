@@ -5,6 +5,7 @@ import { listedAddons } from '../../addons/registry.ts';
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { type ClusterConfig, limits } from '../../cluster/config/config.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
 import { LessonError } from './lesson-error.ts';
 
@@ -57,12 +58,11 @@ function isImageMap(value: unknown): boolean {
 const quoteAdvice = 'Put quotes around a value that contains ": " or starts with punctuation';
 
 function parse(source: string): FrontMatter {
-  const lineAt = (offset: number) => source.slice(0, offset).split('\n').length;
   const [document = new Document()] = parseAllDocuments(source);
   const pairs = isMap(document.contents) ? document.contents.items : [];
   const fail = (key: string, problem: string) => {
     const node = pairs.find((pair) => String(pair.key) === key)?.key as { range?: [number] } | undefined;
-    return new LessonError('lesson.md', lineAt(node?.range?.[0] ?? 0), problem);
+    return new LessonError('lesson.md', lineAt(source, node?.range?.[0] ?? 0), problem);
   };
   // to YAML, Markdown emphasis is an alias
   const alias = pairs.find(({ value }) => isAlias(value) && !value.resolve(document));
@@ -71,7 +71,7 @@ function parse(source: string): FrontMatter {
   if (error) {
     const advice = error.code === 'RESOURCE_EXHAUSTION' ? '' : `. ${quoteAdvice}`;
     const problem = `invalid YAML in the front matter: ${error.message.split('\n')[0]}${advice}`;
-    throw new LessonError('lesson.md', lineAt(error.pos[0]), problem);
+    throw new LessonError('lesson.md', lineAt(source, error.pos[0]), problem);
   }
 
   const values = (document.toJS() ?? {}) as Record<string, unknown>;

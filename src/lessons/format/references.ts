@@ -2,6 +2,7 @@
 
 import { type MarkedToken, marked } from 'marked';
 import { plainLines } from '../../lib/encoding/text.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { sourceLines } from './source-lines.ts';
 
 export interface Reference {
@@ -31,7 +32,7 @@ export function referencesOf(markdown: string): Reference[] {
   const locate = (raw: string) => {
     const firstLine = raw.trim().split('\n')[0] ?? '';
     offset = Math.max(offset, source.indexOf(firstLine, offset) + 1);
-    return source.slice(0, offset).split('\n').length;
+    return lineAt(source, offset);
   };
   marked.walkTokens(marked.lexer(source), (each) => {
     const token = each as MarkedToken;

@@ -2,6 +2,7 @@
 
 import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
 import { attempt } from '../../lib/errors.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { answerVariable } from '../checks/condition.ts';
 import { isExamTask, variableNames } from '../exams/template.ts';
 import { outline, parseLesson } from './format.ts';
@@ -65,7 +66,7 @@ function checkImage({ href, text, line }: Reference, files: Files): LessonWarnin
   if (error) return new LessonWarning(error.file, error.line, error.problem);
   const external = linkedImage.exec(source);
   if (external) {
-    const at = source.slice(0, external.index).split('\n').length;
+    const at = lineAt(source, external.index);
     return new LessonWarning(path, at, 'linked images are not loaded: embed them in the SVG');
   }
   if (text || source.includes('<title')) return undefined;

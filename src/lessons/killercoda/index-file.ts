@@ -4,6 +4,7 @@ import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { compileGlob } from '../../lib/glob.ts';
 import { isObject } from '../../lib/is-object.ts';
+import { lineAt } from '../../lib/line-at.ts';
 import { LessonError } from '../format/lesson-error.ts';
 
 const limits = { steps: 200, assets: 200, pattern: 200 };
@@ -85,7 +86,7 @@ function parseJson(source: string): unknown {
     return JSON.parse(source);
   } catch (error) {
     const position = Number(/position (\d+)/.exec(messageOf(error))?.[1] ?? 0);
-    const line = source.slice(0, position).split('\n').length;
+    const line = lineAt(source, position);
     const problem = messageOf(error).replace(/\s+/g, ' ');
     throw invalid(`invalid JSON: ${problem}`, line);
   }

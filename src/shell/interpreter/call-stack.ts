@@ -1,8 +1,7 @@
 // The stack of functions and sourced files, as FUNCNAME, BASH_SOURCE, BASH_LINENO and `caller` show it.
 
+import { lineAt } from '../../lib/line-at.ts';
 import type { State } from './state.ts';
-
-const lineAt = (source: string, pos: number) => source.slice(0, pos).split('\n').length;
 
 export const lineOf = ({ command }: Pick<State, 'command'>): string =>
   String(lineAt(command?.source ?? '', command?.node.pos ?? 0));

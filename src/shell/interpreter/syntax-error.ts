@@ -4,7 +4,7 @@ import type { ScriptError } from '../../lib/shell-parser.ts';
 import { type CommandContext, err } from '../command.ts';
 import { errorSource } from './call-stack.ts';
 
-const syntaxErrorExitCode = 2;
+export const syntaxErrorExitCode = 2;
 
 /** Returns the exit code. */
 export function reportSyntaxError({ message, pos, hint }: ScriptError, source: string, run: CommandContext): number {

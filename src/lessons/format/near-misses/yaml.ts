@@ -2,6 +2,7 @@
 
 import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
 import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
+import { lineAt } from '../../../lib/line-at.ts';
 import { repair } from '../front-matter.ts';
 import { LessonWarning, textWarning } from '../lesson-warning.ts';
 import { intendedName } from './typo.ts';
@@ -11,8 +12,6 @@ const textKeys = ['title', 'summary', 'description', 'part', 'goals', 'vary'];
 
 const frontMatterKeys = `title summary minutes part after goals paths addons assignment editorAssistance waitForProxies
   cluster images domains vary revisit reserves linux`.split(/\s+/);
-
-const lineAt = (source: string, offset = 0) => source.slice(0, offset).split('\n').length;
 
 /** A comment after exactly one space. More spaces show that it is meant as a comment. */
 const adjacentComment = /^(?<before>.*?\S) (?<comment>#.*)/;
@@ -45,7 +44,7 @@ export function cutValues(file: string, written: string, parsed: string, documen
       const key = enclosingKeys.find((each) => textKeys.includes(each));
       if (!key) return;
 
-      const line = lineAt(parsed, node.range?.[1]);
+      const line = lineAt(parsed, node.range?.[1] ?? 0);
       const text = lines[line - 1]?.trimEnd() ?? '';
       const { before = '', comment } = adjacentComment.exec(text)?.groups ?? {};
       const value = node.source ?? '';
@@ -71,7 +70,7 @@ export function frontMatterNearMisses(yaml: string): LessonWarning[] {
     const withoutSeparators = String(key).replace(/[-_ ]/g, '');
     const name = intendedName(withoutSeparators, frontMatterKeys);
     if (!name || document.has(name) || !isScalar(key)) continue;
-    const line = lineAt(parsed, key.range?.[0]);
+    const line = lineAt(parsed, key.range?.[0] ?? 0);
     warnings.push(textWarning(line, `"${key}" is ignored: did you mean "${name}"?`));
   }
   return warnings;
