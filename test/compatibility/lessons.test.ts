@@ -2,10 +2,12 @@
 // each step of a release, its task IDs and its questions as "block index:choices", with x for a correct choice.
 
 import { expect, test } from 'vitest';
+import { readReport } from '../../src/cluster/storage/learner/work.ts';
 import { lessonCatalog, loadLesson } from '../../src/lessons/index.ts';
 import { currentId } from '../../src/lessons/progress/former-ids.ts';
-import { readStudent, writeProgress } from '../../src/lessons/progress/progress-file.ts';
+import { writeProgress } from '../../src/lessons/progress/progress-file.ts';
 import { requiredTasks } from '../../src/lessons/progress/revisions.ts';
+import { readStudent } from '../../src/lessons/progress/student.ts';
 import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
 import released from './released-lessons.json' with { type: 'json' };
 import renamed from './released-lessons-2.json' with { type: 'json' };
@@ -49,11 +51,13 @@ test('progress files are read and written with the released IDs', () => {
       { passed: steps.flatMap(tasksOf), helped: [], began: 0, ended: 0 },
     ]),
   );
-  const { results } = readStudent(JSON.stringify({ drydock: 'progress', name: 'A', saved: '', lessons }), course);
+  const file = JSON.stringify({ drydock: 'progress', name: 'A', saved: '', lessons });
+  const { results, uncounted } = readStudent(file, course);
+  expect(uncounted).toEqual([]);
   const finished = Object.entries(results).filter(([, { passed, tasks }]) => passed === tasks);
   expect(finished.map(([id]) => id).sort()).toEqual(Object.keys(released).map(currentId).sort());
 
-  const written = writeProgress('A', new Date(0), course, (id) => readProgress({ started: id === 'probes' }));
+  const written = writeProgress('A', new Date(0), course, (id) => readReport({ began: id === 'probes' ? 1 : 0 }));
   expect(Object.keys(JSON.parse(written).lessons)).toEqual(['17-are-you-well']);
 });
 

@@ -2,9 +2,10 @@
 
 import { afterAll, expect, test, vi } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
+import { readReport } from '../../cluster/storage/learner/work.ts';
 import { drawPaper } from '../exams/task-sets.ts';
-import { readStudent, writeProgress } from '../progress/progress-file.ts';
-import { readProgress } from '../render/view.ts';
+import { writeProgress } from '../progress/progress-file.ts';
+import { readStudent } from '../progress/student.ts';
 import { readOwnLesson, readOwnTasks } from './contents.ts';
 import { parseCourse } from './format.ts';
 import { publishCourse } from './published.ts';
@@ -91,8 +92,8 @@ test("own lessons run in the course's cluster or their own, and bundled ones in 
 test('a progress file tells an own lesson from bundled and imported ones of the same name', async () => {
   const imported = lessonCatalog.read({ 'probes/lesson.md': folder('')['lesson.md'] }).lessons;
   const lessons = [...imported, ...(await lessonCatalog.list())];
-  const progressOf = (id: string) => readProgress(id === 'course.probes' ? { passed: ['pod'] } : {});
-  const { results } = readStudent(writeProgress('Ada', new Date(0), lessons, progressOf), lessons);
+  const workOf = (id: string) => readReport(id === 'course.probes' ? { passed: ['pod'] } : {});
+  const { results } = readStudent(writeProgress('Ada', new Date(0), lessons, workOf), lessons);
   expect(results).toEqual({ 'course.probes': expect.objectContaining({ passed: 1, tasks: 1 }) });
 });
 

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../../../scripts/lib/lesson-folders.ts';
+import { readReport } from '../../cluster/storage/learner/work.ts';
 import { readImported } from '../format/imported.ts';
-import { readStudent, writeProgress } from '../progress/progress-file.ts';
-import { readProgress } from '../render/view.ts';
+import { writeProgress } from '../progress/progress-file.ts';
+import { readStudent } from '../progress/student.ts';
 import { curricula, examNames } from './curricula.ts';
 import { readDraw, writeDraw } from './draw.ts';
 import { faultOf } from './faults.ts';
@@ -127,6 +128,6 @@ test('a progress file carries the scores of papers', () => {
     { paper: 'exam/cka/week-3', score: 71 },
     { paper: '=1+1', score: 100 },
   ];
-  const file = writeProgress('Ada', new Date(0), [], () => readProgress({}), 'id', exams);
+  const file = writeProgress('Ada', new Date(0), [], () => readReport({}), 'id', exams);
   expect(readStudent(file, []).exams).toEqual(['CKA paper week-3: 71%']);
 });

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import { noWork } from '../../cluster/storage/learner/work.ts';
 import { lessonCatalog } from '../index.ts';
 import { choiceOrder, isCorrect, tally } from './answers.ts';
+import { classList } from './class-list.ts';
 import { progressCsv } from './gradebook.ts';
-import { readStudent, writeProgress } from './progress-file.ts';
-import { LessonRecord } from './record.ts';
+import { writeProgress } from './progress-file.ts';
+import { readStudent } from './student.ts';
 
 const choices = [true, false, true, false].map((right) => ({ right }));
 
@@ -26,16 +28,15 @@ test('the teacher sees the first attempt, and ignores choices that do not exist'
   const text = '---\ntitle: T\nsummary: S\nminutes: 1\n---\n## S\n### Quiz: Why?\n- (x) `a`\n- ( ) b\n- ( ) c\n';
   const { lessons } = lessonCatalog.read({ 'own/lesson.md': text });
   const student = (...attempts: number[]) => {
-    const record = new LessonRecord('own', { recall: () => undefined, keep: () => {} });
-    for (const attempt of attempts) record.answer('1.0', attempt);
+    const work = { ...noWork, answers: { '1.0': attempts.map((value, time) => ({ value, time })) } };
     return readStudent(
-      writeProgress('A', new Date(0), lessons, () => record.progress),
+      writeProgress('A', new Date(0), lessons, () => work),
       lessons,
     );
   };
   const students = [student(1, 2, 0), student(0), student(7), student(0.5)];
-  const rows = progressCsv(students, lessons).trim().split('\r\n');
-  expect(rows.map((row) => row.split(',').slice(-2))).toEqual([
+  const rows = progressCsv(classList(students), lessons).trim().split('\r\n');
+  expect(rows.map((row) => row.split(',').slice(9, 11))).toEqual([
     ['~own: right answers', '~own: answers'],
     ['0', 'Why? Wrong: b'],
     ['1', 'Why? Correct'],

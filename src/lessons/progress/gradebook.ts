@@ -4,13 +4,14 @@
 import { version } from '../../lib/version.ts';
 import type { LessonSummary } from '../render/view.ts';
 import { isCorrect } from './answers.ts';
+import { type ClassStudent, warningsOf } from './class-list.ts';
 import { type Cell, formatCsv, versionHeader } from './csv.ts';
-import type { Student } from './progress-file.ts';
+import type { Student } from './student.ts';
 
 interface Column {
   header: string;
   /** Undefined leaves the cell empty. */
-  cell(student: Student): Cell | undefined;
+  cell(student: ClassStudent): Cell | undefined;
 }
 
 const studentColumns: Column[] = [
@@ -19,6 +20,11 @@ const studentColumns: Column[] = [
   { header: 'Student ID', cell: ({ studentId }) => studentId },
   { header: versionHeader, cell: () => version },
   { header: 'Practice exams', cell: ({ exams }) => exams?.join('; ') },
+];
+
+const lastColumns: Column[] = [
+  { header: 'Files', cell: ({ files }) => files.map(({ path }) => path).join(' | ') },
+  { header: 'Warnings', cell: (student) => warningsOf(student).join(' ') },
 ];
 
 /** The questions that the student has answered. Undefined if they have not begun the lesson. */
@@ -50,8 +56,8 @@ function lessonColumns(lesson: LessonSummary): Column[] {
 }
 
 /** `lessons` are the course's in teaching order, then the imported ones. */
-export function progressCsv(students: readonly Student[], lessons: readonly LessonSummary[]): string {
-  const columns = [...studentColumns, ...lessons.flatMap(lessonColumns)];
+export function progressCsv(students: readonly ClassStudent[], lessons: readonly LessonSummary[]): string {
+  const columns = [...studentColumns, ...lessons.flatMap(lessonColumns), ...lastColumns];
   const rows = students.map((student) => columns.map((column) => column.cell(student) ?? ''));
   return formatCsv([columns.map(({ header }) => header), ...rows]);
 }

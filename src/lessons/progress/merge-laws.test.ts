@@ -4,10 +4,12 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { allAnswers, combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
 import { type Answer, type Progress, readProgress } from '../../cluster/storage/learner/progress-record.ts';
+import { readReport } from '../../cluster/storage/learner/work.ts';
 import { isCorrect, shownAnswer } from './answers.ts';
-import { readStudent, writeProgress } from './progress-file.ts';
+import { writeProgress } from './progress-file.ts';
 import { LessonRecord } from './record.ts';
 import { requiredTasks } from './revisions.ts';
+import { readStudent } from './student.ts';
 
 const choices = [true, false, false].map((right) => ({ right, text: '' }));
 const questions = [
@@ -105,7 +107,9 @@ const answerSet = (progress: Progress) =>
 
 function reportedAnswers(progress: Progress): Record<string, Answer> {
   const lessons = [lesson as unknown as Parameters<typeof readStudent>[1][number]];
-  const file = writeProgress('Ada', new Date(0), lessons, () => progress);
+  const answers = { ...progress.answers, ...progress.firstAnswers };
+  const answered = Object.fromEntries(Object.keys(answers).map((question, order) => [question, order]));
+  const file = writeProgress('Ada', new Date(0), lessons, () => readReport({ answers, answered }));
   return readStudent(file, lessons).results[lesson.id]?.answers ?? {};
 }
 

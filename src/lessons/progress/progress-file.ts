@@ -1,16 +1,15 @@
-// Progress files, which students hand in. They are untrusted: only well-typed values of known lessons are read.
+// Writes and reads the progress files that students hand in. They are untrusted: only well-typed values are read.
 
-import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
+import { sourceTag } from '../../cluster/storage/learner/imported-id.ts';
+import { fieldsOf, readReport, reportOf, type Work, type WorkReport } from '../../cluster/storage/learner/work.ts';
 import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { isObject } from '../../lib/is-object.ts';
-import { type ExtraTime, extraTimeLabel, readExtraTime } from '../exams/extra-time.ts';
-import { paperTitle, parsePaperId } from '../exams/paper-id.ts';
-import { type Answer, type LessonSummary, type Progress, readProgress } from '../render/view.ts';
+import { printable } from '../assignment-grading/outcome.ts';
+import { type ExtraTime, readExtraTime } from '../exams/extra-time.ts';
+import type { LessonSummary } from '../render/view.ts';
 import { storageId } from './former-ids.ts';
-import { answerKeys, requiredTasks } from './revisions.ts';
 
-const maxFileBytes = 200_000;
-const maxExams = 20;
+const maxFileBytes = 1_000_000;
 const maxLengths = { name: 80, student: 16, saved: 40 };
 
 /** The result of a practice exam. `score` is in percent. */
@@ -21,67 +20,58 @@ export interface ExamScore {
   extraTime?: ExtraTime;
 }
 
-type TitledExamScore = ExamScore & { title: string };
-
 interface FileContent {
   drydock: 'progress';
   name: string;
-  /** The ID of the student's browser. Missing in files of earlier releases. */
+  /** The learner's ID. In files of earlier releases it is the browser's, or missing. */
   student: string;
   /** ISO 8601. */
   saved: string;
   /** Newest first. */
   exams?: readonly ExamScore[];
-  /**
-   * `answers` holds first attempts. Files of earlier releases lack `answers` and `revision`, and also the `title` and
-   * `source` tag of an imported lesson.
-   */
-  lessons: Record<string, Pick<Progress, 'passed' | 'helped' | 'began' | 'ended' | 'revision' | 'answers'>>;
+  lessons: Record<string, WorkReport>;
 }
 
-interface Result {
-  passed: number;
-  tasks: number;
-  /** How many of the passed ones "Show me" solved. */
-  helped: number;
-  /** Whole minutes from the first to the last task; 0 if not known. */
-  minutes: number;
-  /** First attempts by question ID, if there are any. */
-  answers?: Record<string, Answer>;
+export interface LessonEntry {
+  /** The lesson's ID in the student's browser. */
+  key: string;
+  work: Work;
+  /** Of an imported lesson, except in files of earlier releases. `source` is a tag. */
+  title: string | undefined;
+  source: string | undefined;
 }
 
-export interface Student {
+export interface ProgressFile {
+  /** '' for a row of the class board. */
+  path: string;
   name: string;
   /** '' if the file has none. */
   studentId: string;
-  /** When each lesson with a passed task was begun, which identifies the author of a file without an ID. */
-  startTimes: number[];
   saved: string;
-  /** The student's results, by the lesson's id; only lessons that were begun. */
-  results: Record<string, Result>;
-  /** Practice exams, newest first: "CKAD paper week-3: 71%", or "CKAD paper week-3: 71% (untimed)". */
-  exams?: string[];
-  /** The same exams, in the same order, as data. */
-  examScores?: TitledExamScore[];
+  lessons: LessonEntry[];
+  /** Newest first. */
+  exams: ExamScore[];
+  /** How many lessons and exam results could not be read. */
+  damaged: number;
 }
 
-/** The file's text. `progressOf` returns a lesson's stored progress. */
+const hasBegun = ({ began, passed, answers }: Work) =>
+  began > 0 || passed.length > 0 || Object.keys(answers).length > 0;
+
+/** The file's text. */
 export function writeProgress(
   name: string,
   saved: Date,
   lessons: readonly LessonSummary[],
-  progressOf: (id: string, source?: string) => Progress,
+  workOf: (id: string, source?: string) => Work,
   student = '',
   exams: readonly ExamScore[] = [],
 ): string {
-  const startedLessons: FileContent['lessons'] = {};
+  const begunLessons: FileContent['lessons'] = {};
   for (const { id, source, title } of lessons) {
-    const { started, passed, helped, began, ended, revision, answers: latest, firstAnswers } = progressOf(id, source);
-    const answers = { ...latest, ...firstAnswers };
-    const hasProgress = started || passed.length > 0 || Object.keys(answers).length > 0;
-    if (!hasProgress) continue;
+    const work = workOf(id, source);
     const origin = source ? { source: sourceTag(source), title } : {};
-    startedLessons[storageId(id)] = { passed, helped, began, ended, revision, answers, ...origin };
+    if (hasBegun(work)) begunLessons[storageId(id)] = { ...reportOf(work), ...origin };
   }
 
   const content: FileContent = {
@@ -90,77 +80,56 @@ export function writeProgress(
     student,
     saved: saved.toISOString(),
     ...(exams.length > 0 && { exams }),
-    lessons: startedLessons,
+    lessons: begunLessons,
   };
   // not indented, so that a whole course fits in a row of the live board
   return `${JSON.stringify(content)}\n`;
 }
 
-const texts = (value: unknown): string[] =>
-  Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
+const optionalText = (value: unknown) => (typeof value === 'string' ? value : undefined);
 
-const string = (value: unknown): string => (typeof value === 'string' ? value : '');
-
-const number = (value: unknown): number =>
-  typeof value !== 'object' && Number.isFinite(Number(value)) ? Number(value) : 0;
-
-function answersIn(stored: unknown, { questions = [] }: LessonSummary): Pick<Result, 'answers'> {
-  const { answers } = readProgress(stored);
-  const valid = new Map<string, Answer>();
-  for (const question of questions) {
-    const key = answerKeys(answers, question)[0] ?? question.id;
-    const answer = answers[key] ?? [];
-    const indexes = [answer].flat();
-    const isValid = indexes.length > 0 && indexes.every((index) => question.choices[index]);
-    if (isValid) valid.set(question.id, answer);
-  }
-  return valid.size > 0 ? { answers: Object.fromEntries(valid) } : {};
+function readLesson([key, entry]: [string, unknown]): LessonEntry | undefined {
+  if (!isObject(entry) || !Array.isArray(entry['passed'] ?? [])) return undefined;
+  return { key, work: readReport(entry), title: optionalText(entry['title']), source: optionalText(entry['source']) };
 }
 
-/** A lesson, `id`, to which the file's entry `key` may belong. */
-interface Candidate {
-  key: string;
-  id: string;
-  score: number;
+function readExam(entry: unknown): ExamScore | undefined {
+  const { paper, score, extraTime: storedExtraTime } = fieldsOf(entry);
+  if (typeof paper !== 'string' || typeof score !== 'number') return undefined;
+  const extraTime = readExtraTime(storedExtraTime);
+  return { paper, score: Math.round(score), ...(extraTime && { extraTime }) };
 }
 
-function candidatesFor(key: string, entry: unknown, lessons: readonly LessonSummary[]): Candidate[] {
-  const { title, source }: Record<string, unknown> = isObject(entry) ? entry : {};
-  const named = lessons.filter(({ id }) => baseId(id) === baseId(key));
-  if (named.length === 0) return [{ key, id: key, score: 0 }];
-
-  const candidates: Candidate[] = [];
-  for (const lesson of named) {
-    const sameTitle = title === lesson.title;
-    const sameSource = source === sourceTag(lesson.source ?? '');
-    const sameId = key === lesson.id;
-    const looksDifferent = title !== undefined && !sameTitle && !sameSource;
-    const isOnlyMatch = sameId && named.length === 1;
-    if (looksDifferent && !isOnlyMatch) continue;
-
-    // Each criterion outweighs the later ones together.
-    let score = 0;
-    if (sameTitle) score += 4;
-    if (sameSource) score += 2;
-    if (sameId) score += 1;
-    candidates.push({ key, id: lesson.id, score });
+/** Throws if it is not a progress file. The error's message continues a sentence that begins with the file's name. */
+export function parseProgress(file: string | Uint8Array, path = ''): ProgressFile {
+  const json = typeof file === 'string' ? file : decodeUnicode(file);
+  if (json === undefined) throw new Error('is not a progress file: it is not UTF-8');
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(json);
+  } catch {
+    throw new Error('is not a progress file: it is not valid JSON');
   }
-  return candidates;
-}
+  const content = fieldsOf(parsed);
+  if (content['drydock'] === 'submission') throw new Error('is a submission. Open it under “Grade submissions”');
+  if (content['drydock'] !== 'progress' || !isObject(content['lessons'])) throw new Error('is not a progress file');
 
-/**
- * Renames entries to the reader's IDs. Those of imported lessons with one folder name depend on the order of import.
- */
-function byLocalId(entries: Record<string, unknown>, lessons: readonly LessonSummary[]): Map<string, unknown> {
-  const candidates = Object.entries(entries).flatMap(([key, entry]) => candidatesFor(key, entry, lessons));
-  const unmatched = new Set(Object.keys(entries));
-  const byId = new Map<string, unknown>();
-  for (const { key, id } of candidates.sort((a, b) => b.score - a.score)) {
-    if (byId.has(id) || !unmatched.has(key)) continue;
-    unmatched.delete(key);
-    byId.set(id, entries[key]);
-  }
-  return byId;
+  const field = (key: keyof typeof maxLengths) =>
+    printable(optionalText(content[key]) ?? '')
+      .trim()
+      .normalize()
+      .slice(0, maxLengths[key]);
+  const lessons = Object.entries(content['lessons']).map(readLesson);
+  const exams = [content['exams'] ?? []].flat().map(readExam);
+  return {
+    path: printable(path),
+    name: field('name') || 'Unnamed',
+    studentId: field('student'),
+    saved: field('saved'),
+    lessons: lessons.filter((each) => each !== undefined),
+    exams: exams.filter((each) => each !== undefined),
+    damaged: [...lessons, ...exams].filter((each) => each === undefined).length,
+  };
 }
 
 const otherKinds = new Map([
@@ -169,107 +138,14 @@ const otherKinds = new Map([
   ['zip', 'a ZIP archive'],
 ]);
 
-/** Like `readStudent`, but the error names the kind of file that was handed in instead. */
-export async function readStudentFile(name: string, file: Blob, lessons: readonly LessonSummary[]): Promise<Student> {
+/** Like `parseProgress`, but the error names the kind of file that was handed in instead. */
+export async function readProgressFile(path: string, file: Blob): Promise<ProgressFile> {
   try {
-    if (file.size > maxFileBytes) throw new Error('is not a progress file');
-    return readStudent(new Uint8Array(await file.arrayBuffer()), lessons);
+    if (file.size > maxFileBytes)
+      throw new Error(`was not read: a progress file has at most ${maxFileBytes / 1_000_000} MB`);
+    return parseProgress(new Uint8Array(await file.arrayBuffer()), path);
   } catch (error) {
-    const kind = otherKinds.get(name.split('.').at(-1)!.toLowerCase());
+    const kind = otherKinds.get(path.split('.').at(-1)!.toLowerCase());
     throw kind ? new Error(`is ${kind}, not a progress file from “Hand in my progress”`) : error;
   }
-}
-
-function readExams(stored: unknown): TitledExamScore[] {
-  const exams: TitledExamScore[] = [];
-  for (const entry of [stored].flat().filter(isObject)) {
-    const paper = string(entry['paper']);
-    const id = parsePaperId(paper);
-    const score = Math.round(number(entry['score']));
-    const extraTime = readExtraTime(entry['extraTime']);
-    if (id) exams.push({ paper, title: paperTitle(id), score, ...(extraTime && { extraTime }) });
-  }
-  return exams.slice(0, maxExams);
-}
-
-function describeExam({ title, score, extraTime }: TitledExamScore): string {
-  const timing = extraTime ? ` (${extraTimeLabel(extraTime)})` : '';
-  return `${title}: ${score}%${timing}`;
-}
-
-/** Reads a student's file. Throws if it is not a progress file. */
-export function readStudent(file: string | Uint8Array, lessons: readonly LessonSummary[]): Student {
-  const json = typeof file === 'string' ? file : decodeUnicode(file);
-  if (json === undefined) throw new Error('is not a progress file: it is not UTF-8');
-  let content: unknown;
-  try {
-    content = JSON.parse(json);
-  } catch {
-    throw new Error('is not a progress file: it is not valid JSON');
-  }
-  if (!isObject(content) || content['drydock'] !== 'progress' || !isObject(content['lessons']))
-    throw new Error('is not a progress file');
-  const byId = byLocalId(content['lessons'], lessons);
-  const results: Record<string, Result> = {};
-  for (const lesson of lessons) {
-    const { id } = lesson;
-    const own = byId.get(storageId(id)) ?? byId.get(id);
-    if (!isObject(own)) continue;
-    const passed = new Set(texts(own['passed']));
-    const helped = new Set(texts(own['helped']));
-    const tasks = requiredTasks(lesson, { passed: [...passed], revision: number(own['revision']) || 1 });
-    const done = tasks.filter((task) => passed.has(task));
-    const began = number(own['began']);
-    const minutes = Math.round((number(own['ended']) - began) / 60_000);
-    results[id] = {
-      passed: done.length,
-      tasks: tasks.length,
-      helped: done.filter((task) => helped.has(task)).length,
-      minutes: began ? Math.max(0, minutes) : 0,
-      ...answersIn(own, lesson),
-    };
-  }
-
-  const field = (key: keyof typeof maxLengths) => string(content[key]).trim().normalize().slice(0, maxLengths[key]);
-  const startTimes = Object.values(content['lessons'])
-    .filter(isObject)
-    .filter((own) => texts(own['passed']).length > 0)
-    .map((own) => number(own['began']))
-    .filter((time) => time > 0);
-  const examScores = readExams(content['exams']);
-  return {
-    ...(examScores.length > 0 && { exams: examScores.map(describeExam), examScores }),
-    name: field('name') || 'Unnamed',
-    studentId: field('student'),
-    startTimes,
-    saved: field('saved'),
-    results,
-  };
-}
-
-/** Whether one student saved both files. In doubt they are two students, so that nobody is hidden. */
-function supersedes(newer: Student, older: Student): boolean {
-  if (newer.name !== older.name) return false;
-  if (newer.studentId && older.studentId) return newer.studentId === older.studentId;
-  if (older.startTimes.length === 0) return JSON.stringify(newer) === JSON.stringify(older);
-  return older.startTimes.every((time) => newer.startTimes.includes(time));
-}
-
-/** The newest file of each student. */
-export function newestOf(students: readonly Student[]): Student[] {
-  const byAge = students.toSorted((a, b) => number(Date.parse(a.saved)) - number(Date.parse(b.saved)));
-  return byAge.filter((older, i) => !byAge.slice(i + 1).some((newer) => supersedes(newer, older)));
-}
-
-/** Sorts by name, and appends the student ID, or else a number, to each name that several students have. */
-export function withDistinctNames<T extends Student>(students: readonly T[]): T[] {
-  const sorted = students.toSorted((a, b) => a.name.localeCompare(b.name) || a.studentId.localeCompare(b.studentId));
-  const names = sorted.map(({ name }) => name.toLowerCase().replace(/\s+/g, ' '));
-  return sorted.map((student, at) => {
-    const sameName = sorted.filter((_, i) => names[i] === names[at]);
-    if (sameName.length === 1) return student;
-    const isUnique = sameName.every((other) => other === student || other.studentId !== student.studentId);
-    const suffix = isUnique && student.studentId ? student.studentId : sameName.indexOf(student) + 1;
-    return { ...student, name: `${student.name} (${suffix})` };
-  });
 }

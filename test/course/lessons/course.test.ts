@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { maxRowLength } from '../../../src/bridge/classroom/board.ts';
+import { readReport } from '../../../src/cluster/storage/learner/work.ts';
 import { matches } from '../../../src/lessons/course.ts';
 import { bundledCourse } from '../../../src/lessons/courses/bundled.ts';
 import type { PathName } from '../../../src/lessons/format/format.ts';
@@ -12,7 +13,6 @@ import { lessonCatalog, loadLesson } from '../../../src/lessons/index.ts';
 import { lessonText } from '../../../src/lessons/library.ts';
 import { lessonsOn } from '../../../src/lessons/paths.ts';
 import { writeProgress } from '../../../src/lessons/progress/progress-file.ts';
-import { readProgress } from '../../../src/lessons/render/view.ts';
 
 const course = await lessonCatalog.list();
 const ids = bundledCourse.sections.flatMap(({ lessons }) => lessons);
@@ -80,7 +80,7 @@ test('the progress of the whole course fits in a row of the live board', () => {
   const text = writeProgress('n'.repeat(80), new Date(0), course, (id) => {
     const { tasks = [], questions = [] } = course.find((each) => each.id === id) ?? {};
     const answers = Object.fromEntries(questions.map((question) => [question.id, [0, 1]]));
-    return readProgress({ passed: tasks.flat(), helped: tasks.flat(), began: 2e12, ended: 2e12, answers });
+    return readReport({ passed: tasks.flat(), helped: tasks.flat(), began: 2e12, ended: 2e12, answers });
   });
   expect(text.length).toBeLessThan(maxRowLength);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LessonSummary } from '../../render/view.ts';
-import { type ClassStudent, type GradeSheet, isTemporaryKey, progressSheet, submissionSheet } from './grade-sheet.ts';
+import type { ClassStudent } from '../class-list.ts';
+import { type GradeSheet, isTemporaryKey, progressSheet, submissionSheet } from './grade-sheet.ts';
 
 const lessons = ['pods', 'probes'].map((id) => ({ id, title: `About ${id}` }) as LessonSummary);
 const ada: ClassStudent = {
@@ -9,6 +10,9 @@ const ada: ClassStudent = {
   studentId: 'x7',
   startTimes: [5],
   saved: '',
+  files: [],
+  uncounted: [],
+  idWarning: '',
   results: { pods: { passed: 2, helped: 1, tasks: 3, minutes: 0 } },
 };
 const gradesOf = ({ rows }: GradeSheet) => rows.map(({ grades }) => Object.fromEntries(grades));

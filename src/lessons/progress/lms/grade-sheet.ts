@@ -3,7 +3,7 @@
 import type { Entry } from '../../assignment-grading/entries.ts';
 import { stagesPassed } from '../../assignment-grading/grading.ts';
 import type { LessonSummary } from '../../render/view.ts';
-import type { Student } from '../progress-file.ts';
+import type { ClassStudent } from '../class-list.ts';
 
 export interface GradeColumn {
   id: string;
@@ -27,9 +27,6 @@ export interface GradeSheet {
   columns: GradeColumn[];
   rows: GradeRow[];
 }
-
-/** `withDistinctNames` may extend `name`, depending on who else is in the class. */
-export type ClassStudent = Student & { typedName: string };
 
 export const maxGrade = 100;
 
@@ -56,7 +53,7 @@ function rowIn(rows: Map<string, GradeRow>, identity: Omit<GradeRow, 'grades'>):
 }
 
 /** Files of early releases have no browser ID. The time of the first lesson stands in for it. */
-function browserOf({ studentId, startTimes, saved }: Student): string {
+function browserOf({ studentId, startTimes, saved }: ClassStudent): string {
   if (studentId) return studentId;
   return startTimes.length > 0 ? String(Math.min(...startTimes)) : saved;
 }

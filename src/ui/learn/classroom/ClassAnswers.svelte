@@ -1,7 +1,7 @@
 <!-- How a class answered each question at the first attempt. -->
 <script lang="ts">
   import { tally } from '../../../lessons/progress/answers.ts';
-  import type { Student } from '../../../lessons/progress/progress-file.ts';
+  import type { Student } from '../../../lessons/progress/student.ts';
   import type { LessonSummary } from '../session/catalog.ts';
 
   let { students, lessons }: { students: readonly Student[]; lessons: readonly LessonSummary[] } = $props();

@@ -1,11 +1,7 @@
 <!-- For teachers: shows students' progress files as a table. Nothing is uploaded. -->
 <script lang="ts">
-  import {
-    newestOf,
-    readStudentFile,
-    type Student,
-    withDistinctNames,
-  } from '../../../lessons/progress/progress-file.ts';
+  import { classOf } from '../../../lessons/progress/class-list.ts';
+  import { type ProgressFile, readProgressFile } from '../../../lessons/progress/progress-file.ts';
   import { messageOf } from '../../../lib/errors.ts';
   import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../../common/local-files.ts';
   import { passFocusOn } from '../../common/preserve-focus.ts';
@@ -16,28 +12,29 @@
   import ExportProgress from './ExportProgress.svelte';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
-  let files = $state.raw<readonly Student[]>([]);
-  const students = $derived(withDistinctNames(newestOf(files).map((file) => ({ ...file, typedName: file.name }))));
+  let files = $state.raw<readonly ProgressFile[]>([]);
+  const students = $derived(classOf(files, lessons));
   let problems = $state.raw<readonly string[]>([]);
   const started = $derived(lessons.filter(({ id }) => students.some(({ results }) => results[id])));
 
   function clear(event: MouseEvent) {
     void passFocusOn(event);
     files = [];
+    problems = [];
   }
 
   async function load(found: readonly LocalFile[]) {
     if (found.length === 0) return;
-    const read: Student[] = [];
+    const read: ProgressFile[] = [];
     const errors: string[] = [];
     for (const { name: file, file: content } of found)
       try {
-        read.push(await readStudentFile(file, content, lessons));
+        read.push(await readProgressFile(file, content));
       } catch (error) {
         errors.push(`${file} ${messageOf(error)}.`);
       }
     files = [...files, ...read];
-    problems = errors;
+    problems = [...new Set([...problems, ...errors])];
   }
 </script>
 
@@ -52,7 +49,7 @@
     </button>
     {#if students.length > 0}<DownloadCsv {students} {lessons} />{/if}
     <ExportProgress {students} {lessons} />
-    {#if students.length > 0}
+    {#if students.length > 0 || problems.length > 0}
       <button type="button" class="btn" onclick={clear}>Clear</button>
     {/if}
   </div>

@@ -2,20 +2,29 @@
 <script lang="ts">
   import { onDestroy } from 'svelte';
   import { isCorrect } from '../../../lessons/progress/answers.ts';
-  import type { Student } from '../../../lessons/progress/progress-file.ts';
+  import { type ClassStudent, warningsOf } from '../../../lessons/progress/class-list.ts';
+  import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { passFocusOn } from '../../common/preserve-focus.ts';
   import type { LessonSummary } from '../session/catalog.ts';
   import ClassAnswers from './ClassAnswers.svelte';
 
   interface Props {
-    students: readonly (Student & { id?: string; quiet?: boolean })[];
+    students: readonly (ClassStudent & { id?: string; quiet?: boolean })[];
     /** Lessons that at least one student has started. */
     lessons: readonly LessonSummary[];
     onremove?: (id: string) => void;
   }
   let { students, lessons, onremove }: Props = $props();
   const hasExams = $derived(students.some(({ exams }) => exams));
+  const hasWarnings = $derived(students.some((student) => warningsOf(student).length > 0));
+  /** Older ones are collapsed. */
+  const shownExams = 5;
+
+  function savedOn(saved: string): string {
+    const time = Date.parse(saved);
+    return time ? `, saved ${new Date(time).toLocaleString('en', { dateStyle: 'medium', timeStyle: 'short' })}` : '';
+  }
 
   /** A row stays until the server reports that its student is gone. */
   let removing = $state.raw<{ id: string; onGone: () => void }>();
@@ -39,7 +48,7 @@
     return parts.join(' · ');
   }
 
-  function score({ id, questions = [] }: LessonSummary, { results }: Student): string {
+  function score({ id, questions = [] }: LessonSummary, { results }: ClassStudent): string {
     const graded = questions.flatMap((question) => {
       const answer = results[id]?.answers?.[question.id];
       return answer === undefined ? [] : [isCorrect(question.choices, answer)];
@@ -54,6 +63,7 @@
     <thead>
       <tr>
         <th scope="col">Student</th>
+        {#if hasWarnings}<th scope="col">Warnings</th>{/if}
         {#if hasExams}<th scope="col">Practice exams</th>{/if}
         {#each lessons as lesson (lesson.id)}<th scope="col">
             <span {...lesson.language}>{lesson.title}</span>
@@ -81,10 +91,30 @@
               </button>
             {/if}
             {#if student.quiet}<small>No recent update</small>{/if}
+            {#if student.files.length > 0}
+              <details>
+                <summary>{counted(student.files.length, 'file')}</summary>
+                {#each student.files as { path, saved }, at (at)}
+                  <small><bdi translate="no">{path}</bdi>{savedOn(saved)}</small>
+                {/each}
+              </details>
+            {/if}
           </th>
+          {#if hasWarnings}
+            <td class="warnings">
+              {#each warningsOf(student) as warning (warning)}<p><Icon name="warning" size={12} /> {warning}</p>{/each}
+            </td>
+          {/if}
           {#if hasExams}
+            {const exams = $derived(student.exams ?? [])}
             <td>
-              {#each student.exams ?? [] as exam, at (at)}<div>{exam}</div>{/each}
+              {#each exams.slice(0, shownExams) as exam, at (at)}<div>{exam}</div>{/each}
+              {#if exams.length > shownExams}
+                <details>
+                  <summary>{counted(exams.length - shownExams, 'older result')}</summary>
+                  {#each exams.slice(shownExams) as exam, at (at)}<div>{exam}</div>{/each}
+                </details>
+              {/if}
             </td>
           {/if}
           {#each lessons as lesson (lesson.id)}
@@ -154,6 +184,23 @@
     font-weight: 600;
   }
 
+  .warnings {
+    min-width: 26ch;
+    max-width: 40ch;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+
+  summary {
+    min-height: 24px;
+    color: var(--ink-3);
+    font-weight: 400;
+    line-height: 24px;
+    white-space: nowrap;
+    cursor: pointer;
+  }
+
+  .warnings :global(svg),
   .done :global(svg) {
     display: inline;
     vertical-align: -1px;

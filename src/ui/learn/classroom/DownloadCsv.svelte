@@ -1,11 +1,11 @@
 <!-- Downloads the class's progress as a table. -->
 <script lang="ts">
+  import type { ClassStudent } from '../../../lessons/progress/class-list.ts';
   import { progressCsv } from '../../../lessons/progress/gradebook.ts';
-  import type { Student } from '../../../lessons/progress/progress-file.ts';
   import { download } from '../../common/download.ts';
   import type { LessonSummary } from '../session/catalog.ts';
 
-  let { students, lessons }: { students: readonly Student[]; lessons: readonly LessonSummary[] } = $props();
+  let { students, lessons }: { students: readonly ClassStudent[]; lessons: readonly LessonSummary[] } = $props();
 
   const save = () => download('progress.csv', progressCsv(students, lessons), 'text/csv;charset=utf-8');
 </script>

@@ -1,7 +1,8 @@
 <!-- Opens the export of a class's progress to an LMS. Without students, it offers to erase the stored IDs. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { type ClassStudent, progressSheet } from '../../../lessons/progress/lms/grade-sheet.ts';
+  import type { ClassStudent } from '../../../lessons/progress/class-list.ts';
+  import { progressSheet } from '../../../lessons/progress/lms/grade-sheet.ts';
   import { passFocusOn } from '../../common/preserve-focus.ts';
   import type { LessonSummary } from '../session/catalog.ts';
   import { gradebookIds } from './gradebook-ids.svelte.ts';

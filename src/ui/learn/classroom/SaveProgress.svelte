@@ -7,7 +7,7 @@
   import Panel from '../content/Panel.svelte';
   import { paperScores } from '../exams/results.ts';
   import type { LessonSummary } from '../session/catalog.ts';
-  import { progressOf } from '../session/progress.ts';
+  import { workOf } from '../session/progress.ts';
   import { studentId } from '../session/student-id.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
@@ -17,7 +17,7 @@
     event.preventDefault();
     writeStored('student-name', name);
     const exams = paperScores();
-    const text = writeProgress(name.trim(), new Date(pageNow()), lessons, progressOf, studentId(), exams);
+    const text = writeProgress(name.trim(), new Date(pageNow()), lessons, workOf, studentId(), exams);
     const nameSlug = name.trim().replace(/[^\p{L}\p{N}]+/gu, '-');
     download(`progress-${nameSlug}-${studentId()}.json`, text, 'application/json');
   }

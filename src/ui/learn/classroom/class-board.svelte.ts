@@ -1,7 +1,7 @@
 // Streams class progress from `drydock class` (src/bridge/classroom/). progress-file.ts validates what students send.
 
-import type { ClassStudent } from '../../../lessons/progress/lms/grade-sheet.ts';
-import { readStudent, withDistinctNames } from '../../../lessons/progress/progress-file.ts';
+import { type ClassStudent, classList } from '../../../lessons/progress/class-list.ts';
+import { readStudent } from '../../../lessons/progress/student.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
 import { readStored, writeStored } from '../../state/local-storage.ts';
 import { pageNow, pause, repeat } from '../../state/page-time.ts';
@@ -25,13 +25,13 @@ export class ClassBoard {
   #rows = $state.raw<ReadonlyMap<string, { text: string; lastSeen: number }>>(new Map());
   #now = $state(pageNow());
   readonly students: readonly (ClassStudent & { id: string; quiet: boolean })[] = $derived(
-    withDistinctNames(
+    classList(
       [...this.#rows]
         .sort(([a], [b]) => a.localeCompare(b))
         .flatMap(([id, { text, lastSeen }]) => {
           try {
             const student = readStudent(text, this.lessons);
-            return [{ ...student, typedName: student.name, id, quiet: this.#now - lastSeen > inactiveAfterMs }];
+            return [{ ...student, id, quiet: this.#now - lastSeen > inactiveAfterMs }];
           } catch {
             return [];
           }

@@ -10,7 +10,7 @@ import { getOrInsert } from '../../../lib/maps.ts';
 import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../../state/local-storage.ts';
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSummary } from '../session/catalog.ts';
-import { progressOf } from '../session/progress.ts';
+import { workOf } from '../session/progress.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { studentId } from '../session/student-id.ts';
 
@@ -100,7 +100,7 @@ export class ClassLink {
     const now = pageNow();
     const state = JSON.stringify([member, ...storedKeys(progressKey('')).map((key) => readStored(key, null))]);
     if (state === this.#sent.state && now - this.#sent.at < heartbeatMs) return;
-    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), progressOf, studentId());
+    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), workOf, studentId());
     const { code, key } = member;
     const response = await fetch('./class', {
       method: 'POST',

@@ -1,8 +1,9 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { readReport } from '../../../cluster/storage/learner/work.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { readResult } from '../../../lessons/exams/result.ts';
-import { readStudent, writeProgress } from '../../../lessons/progress/progress-file.ts';
-import { readProgress } from '../../../lessons/render/view.ts';
+import { writeProgress } from '../../../lessons/progress/progress-file.ts';
+import { readStudent } from '../../../lessons/progress/student.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -25,7 +26,7 @@ test('extra time goes from a result through a backup and a progress file to the 
   await examResultsData.merge(JSON.parse(backup), () => undefined);
   expect(loadResult('standard')).toEqual(standard);
 
-  const file = writeProgress('Ada', new Date(0), [], () => readProgress({}), 'id', paperScores());
+  const file = writeProgress('Ada', new Date(0), [], () => readReport({}), 'id', paperScores());
   const { exams, examScores } = readStudent(file, []);
   expect(exams).toEqual(['CKA paper a: 100% (untimed)', 'CKA paper a: 100% (50% extra time)', 'CKA paper a: 100%']);
   const score = { paper: 'exam/cka/a', title: 'CKA paper a', score: 100 };

@@ -4,12 +4,13 @@ import { qualifiedId } from '../../../cluster/storage/learner/imported-id.ts';
 import { keysUnder } from '../../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { lessonCatalog } from '../../../lessons/index.ts';
-import { readStudent, writeProgress } from '../../../lessons/progress/progress-file.ts';
+import { writeProgress } from '../../../lessons/progress/progress-file.ts';
+import { readStudent } from '../../../lessons/progress/student.ts';
 import { progressKey, readProgress } from '../../../lessons/render/view.ts';
 import { writeStored } from '../../state/local-storage.ts';
 import type { LessonCatalog } from '../session/catalog.ts';
 import { LessonImports } from '../session/lesson-imports.svelte.ts';
-import { passedOf, progressOf } from '../session/progress.ts';
+import { passedOf, workOf } from '../session/progress.ts';
 import { Importer } from './importer.svelte.ts';
 
 const catalog: LessonCatalog = {
@@ -143,7 +144,7 @@ test('an import that does not fit can be used, and is stored with the next chang
 test('a teacher reads progress correctly after importing in another order', async () => {
   await openLab('2 (1).zip', 'Jobs');
   pass('2 (1).zip');
-  const file = writeProgress('Alex', new Date(0), await lessons(), progressOf);
+  const file = writeProgress('Alex', new Date(0), await lessons(), workOf);
   newBrowser();
   await openLab('1.zip', 'Pods');
   await openLab('2.zip', 'Jobs');

@@ -1,11 +1,17 @@
 // Reads a lesson's stored progress.
 
+import { readReport, type Work } from '../../../cluster/storage/learner/work.ts';
 import { answerKeys, requiredTasks } from '../../../lessons/progress/revisions.ts';
 import { progressKey, readProgress } from '../../../lessons/render/view.ts';
 import { readStored } from '../../state/local-storage.ts';
 import type { LessonSummary } from './catalog.ts';
 
 export const progressOf = (id: string, source?: string) => readProgress(readStored(progressKey(id, source), undefined));
+
+export function workOf(id: string, source?: string): Work {
+  const progress = progressOf(id, source);
+  return readReport({ ...progress, answers: { ...progress.answers, ...progress.firstAnswers } });
+}
 
 export const tasksOf = (lesson: LessonSummary): string[] => requiredTasks(lesson, progressOf(lesson.id, lesson.source));
 
