@@ -11,6 +11,7 @@ import { unknownName } from '../../lessons/courses/yaml-reader.ts';
 import { parseActions, taskOf } from '../../lessons/format/actions.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { LessonWarning, textWarning } from '../../lessons/format/lesson-warning.ts';
+import { pathsReadBy } from '../../lessons/format/read-paths.ts';
 import { referencesOf } from '../../lessons/format/references.ts';
 import { editorLink, yamlErrors } from '../../lessons/format/warnings.ts';
 import { stepLinks } from '../../lessons/render/step-links.ts';
@@ -26,7 +27,6 @@ import { conditionErrors, sharedObjects } from './conditions.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
 import { loadImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
 import { type Own, solutionFile } from './job.ts';
-import { pathsReadBy } from './read-paths.ts';
 import { starterFileWarnings } from './starter-files.ts';
 import type { Target } from './target.ts';
 

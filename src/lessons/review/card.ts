@@ -3,7 +3,7 @@
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { renderInline, renderMarkdown } from '../render/markdown.ts';
 import { describeAction, type QuestionView, readProgress, type Shown, viewLesson } from '../render/view.ts';
-import { solutionOfTask } from '../runner/show-me.ts';
+import { solutionOfTask } from '../runner/solve.ts';
 import type { Miss } from './schedule.ts';
 
 export interface TaskCard {

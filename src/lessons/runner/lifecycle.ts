@@ -10,7 +10,7 @@ import { hasOnlyHollowNodes, isReady, lookAt } from '../check.ts';
 import { type Action, parseActions } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { type Commands, type Player, play } from './play.ts';
-import { idempotent } from './show-me.ts';
+import { idempotent } from './solve.ts';
 
 /** Files in subfolders, such as the templates of a chart, are not manifests. */
 const isManifest = (file: LessonFile) => /^[^/]+\.(ya?ml|json)$/.test(file.name);

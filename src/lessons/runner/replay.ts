@@ -5,7 +5,7 @@ import { type Check, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import type { Lesson } from '../format/format.ts';
 import type { Player } from './play.ts';
-import { solveStep } from './show-me.ts';
+import { solveStep } from './solve.ts';
 
 const taskTimeoutMs = 180_000;
 

@@ -28,7 +28,7 @@ import { configureProxyWait, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player } from './play.ts';
 import { lessonProgram } from './programs.ts';
 import { replayPassed } from './replay.ts';
-import { solveStep } from './show-me.ts';
+import { solveStep } from './solve.ts';
 
 export interface RunHost extends RecordHost, AttemptHost {
   commands: Commands;

@@ -14,7 +14,7 @@ import { LessonError, ScriptError } from '../format/lesson-error.ts';
 import { configureProxyWait, enableLessonAddons, startLesson } from '../runner/lifecycle.ts';
 import { type Commands, filesOf, type Player, play } from '../runner/play.ts';
 import type { LessonProgram } from '../runner/programs.ts';
-import { solveStep } from '../runner/show-me.ts';
+import { solveStep } from '../runner/solve.ts';
 import type { Scenario } from './scenarios.ts';
 
 export interface VerifyOptions {

@@ -2,7 +2,7 @@
 // and follows the solution for the tasks that are still open.
 import type { Action, Command } from '../../../src/lessons/format/actions.ts';
 import type { Lesson, Step } from '../../../src/lessons/format/format.ts';
-import { solutionOf } from '../../../src/lessons/runner/show-me.ts';
+import { solutionOf } from '../../../src/lessons/runner/solve.ts';
 import { keysFor } from '../../../src/ui/learn/session/commands.ts';
 import { eventually } from '../../support/eventually.ts';
 import { hasCommands, textOf } from './in-view/targets.ts';

@@ -1,6 +1,6 @@
 // Guesses which of the terminal's files an action reads. Patterns, text and paths in containers are not among them.
 
-import type { Action } from '../../lessons/format/actions.ts';
+import type { Action } from './actions.ts';
 import { commandsOf, redirectsOf, wordsOf } from '../../lib/shell-commands.ts';
 
 const readsNoLocalFiles = /^(echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /;

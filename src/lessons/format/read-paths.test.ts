@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseActions } from '../../lessons/format/actions.ts';
+import { parseActions } from './actions.ts';
 import { pathsReadBy } from './read-paths.ts';
 
 test.each<[string, string[]]>([
