@@ -71,6 +71,12 @@ interface AnswerCondition {
   is: Comparison;
 }
 
+interface ExcludedAnswers {
+  type: 'excluded answers';
+  /** In lowercase. The answer must contain none of them. */
+  values: string[];
+}
+
 export type Condition = (
   | ObjectCondition
   | UrlCondition
@@ -78,6 +84,7 @@ export type Condition = (
   | FileCondition
   | HomeFileCondition
   | AnswerCondition
+  | ExcludedAnswers
 ) & {
   /** The source text. */
   text: string;
@@ -202,7 +209,13 @@ function readObject(text: string): ObjectCondition {
   return condition;
 }
 
-function readAnswer(text: string): AnswerCondition {
+function readAnswer(text: string): AnswerCondition | ExcludedAnswers {
+  const excluded = /^\$answer\s*!~(.*)$/s.exec(text)?.[1];
+  if (excluded !== undefined) {
+    const values = excluded.split(',').map((value) => unquoted(value.trim()).toLowerCase());
+    if (values.includes('')) throw new Error('expected values after !~, separated by commas');
+    return { type: 'excluded answers', values };
+  }
   const { left, is } = compare(text);
   if (left !== answerVariable || !is) throw new Error(`expected a comparison such as ${answerVariable} = VALUE`);
   return { type: 'answer', is };

@@ -22,10 +22,13 @@ import {
 } from './condition.ts';
 import { valueAt } from './field-path.ts';
 import { evidenceFor, type ListedObject, listKind } from './served-kinds.ts';
+import { isSingleAnswer } from './single-answer.ts';
 import { type LessonContents, Vocabulary } from './vocabulary.ts';
 
 const maxListedNames = 3;
 const maxExcerptLength = 120;
+const noAnswerField = 'The task has no answer field: add "- answer: LABEL" below it.';
+const notSingleAnswer = 'Enter one answer, without alternatives or negations.';
 
 const asText = (value: unknown): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
 
@@ -173,9 +176,12 @@ function evaluate(context: Look, condition: Condition): Verdict | Promise<Verdic
       return checkHomeFile(context, condition);
     case 'step':
       return checkStep(context, condition);
+    case 'excluded answers':
+      if (context.answer === undefined) return noAnswerField;
+      return !condition.values.some((value) => context.answer?.toLowerCase().includes(value)) || 'Incorrect.';
     case 'answer': {
       const { operator, value } = condition.is;
-      if (context.answer === undefined) return 'The task has no answer field: add "- answer: LABEL" below it.';
+      if (context.answer === undefined) return noAnswerField;
       return holds(context.answer.toLowerCase(), { operator, value: value.toLowerCase() }) || 'Incorrect.';
     }
   }
@@ -204,6 +210,13 @@ export function checksOf(lesson: LessonContents, written: Record<string, Check> 
   for (const { id, conditions, answerLabel } of lesson.steps.flatMap(({ tasks }) => tasks)) {
     const own = Object.hasOwn(written, id) ? written[id] : undefined;
     if (conditions.length === 0 && !own) continue;
+    const judge: Check = async (context) => {
+      for (const condition of conditions) {
+        const verdict = await check(context, condition);
+        if (verdict !== true) return verdict;
+      }
+      return own ? own(context) : true;
+    };
     checks[id] = async (context) => {
       for (const condition of conditions) {
         vocabulary ??= new Vocabulary(lesson);
@@ -212,11 +225,10 @@ export function checksOf(lesson: LessonContents, written: Record<string, Check> 
       }
       // Until an answer is submitted, the task stays open without a hint.
       if (answerLabel !== undefined && !context.answer) return '';
-      for (const condition of conditions) {
-        const verdict = await check(context, condition);
-        if (verdict !== true) return verdict;
-      }
-      return own ? own(context) : true;
+      const verdict = await judge(context);
+      if (verdict !== true || !context.answer) return verdict;
+      const passes = async (answer: string) => (await judge({ ...context, answer }).catch(() => '')) === true;
+      return (await isSingleAnswer(context.answer, passes)) || notSingleAnswer;
     };
   }
   return checks;
