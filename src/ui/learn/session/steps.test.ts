@@ -25,7 +25,7 @@ test('links to views are distinguished from links to objects and processes', () 
 });
 
 test('an optional task does not hide the recap of a completed exercise', () => {
-  const steps = [{ tasks: [{ state: 'open' }] }, { tasks: [] }];
+  const steps = [{ tasks: [{ state: 'open' }] }, { tasks: [], blocks: [] }];
   const recap = (state: string) => {
     const view = { isPractice: true, state, step: 1, steps } as unknown as LessonView;
     return { isHidden: isSpoiler(view, 1), isDone: isStepDone(view, 1) };
@@ -44,3 +44,14 @@ test('in a completed lesson, a later step is done unless it has an unanswered qu
   expect(done('running')).toEqual([true, false, false, false]);
   expect(done('done')).toEqual([true, true, true, false]);
 });
+
+test.each([[[]], [[{ state: 'passed' }]]])(
+  'a step with the tasks %j is not done while a quiz answer is wrong',
+  (tasks) => {
+    const isDone = (kind: string, chosen: number) => {
+      const blocks = [{ question: { kind, chosen, choices: [{ right: false }, { right: true }] } }];
+      return isStepDone({ state: 'done', step: 0, steps: [{ blocks, tasks }] } as unknown as LessonView, 0);
+    };
+    expect([isDone('quiz', 0), isDone('quiz', 1), isDone('predict', 0)]).toEqual([false, true, true]);
+  },
+);
