@@ -32,12 +32,12 @@ const secondsSince = (start: number) => `${((performance.now() - start) / 1000).
 async function solve(page: Page, lesson: Lesson): Promise<boolean> {
   if (lesson.assignment) return false;
   await click(page, `Step ${lesson.steps.findLastIndex(({ tasks }) => tasks.length > 0) + 1}:`);
-  await click(page, 'Show me');
+  for (const label of ['Show me', 'Show the solution', 'Apply the solution']) await click(page, label);
   const deadline = performance.now() + solveTimeout;
   for (let polls = 1; performance.now() < deadline; polls++) {
     await sleep(500);
     const text = (await textOf(page)) ?? '';
-    if (!text.includes('Working…')) return /All tasks are complete|Lesson completed/.test(text);
+    if (!text.includes('Applying the solution…')) return /All tasks are complete|Lesson completed/.test(text);
     if (polls % 3 === 0)
       await page.evaluate(() => {
         const { cluster } = window.drydock;

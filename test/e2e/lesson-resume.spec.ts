@@ -3,7 +3,7 @@
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openSandbox, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { enterLesson, goToHash, lessonIsReady, resetLesson } from './lessons.ts';
+import { applySolution, enterLesson, goToHash, lessonIsReady, resetLesson } from './lessons.ts';
 
 // On a phone the nodes are hollow, so each sandbox starts quickly.
 test.use({ viewport: { width: 390, height: 844 } });
@@ -22,7 +22,7 @@ test('a duplicate of a half-finished lesson leads back to the original, or conti
   await button(page, /^Duplicate/).click();
   await expect(button(page, `Open: ${copy}`)).toBeEnabled();
   await page.keyboard.press('Escape');
-  await button(page, 'Show me').click();
+  await applySolution(page);
   await expect(stepDone).toBeVisible();
 
   await openSandbox(page, copy);

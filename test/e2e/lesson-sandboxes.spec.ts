@@ -3,7 +3,7 @@
 import type { BrowserContext, Page } from '@playwright/test';
 import { patiently as expect, ok, seeOnScreen, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
-import { enterLesson, goToHash, lessonIsReady, resetLesson } from './lessons.ts';
+import { applySolution, enterLesson, goToHash, lessonIsReady, resetLesson } from './lessons.ts';
 import { withoutLinux } from './options.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 300_000 });
@@ -101,9 +101,8 @@ test('an edit in one checkpoint survives a look at another that has the same obj
 });
 
 test('Reset starts in a new cluster, and the last attempt can be brought back', async () => {
-  await button(page, 'Show me').click();
+  await applySolution(page);
   await expect(tasks(page)).toContainText('(passed)');
-  await expect(button(page, 'Working…')).toBeHidden();
   await ok(page, 'set env deployment/storefront SEASON=autumn');
   await shell(page, 'echo "# my notes" >> bookshop-5.yaml');
 

@@ -140,7 +140,7 @@ test('a command of the text runs in the terminal; a step has its own URL', async
   await expect(page.getByRole('heading', { name: '1. Declare the desired state' })).toBeVisible();
 });
 
-test('Reset starts without the progress; Show me solves steps, fills in answers and lists its commands', async () => {
+test('Reset starts without the progress; Show me asks, shows differences, solves steps and fills in answers', async () => {
   await expect(page.getByText('2 nodes ready', { exact: true })).toBeVisible();
   // The preparation of the new sandbox can be brief, so both of its signs are awaited together, on every frame.
   const isPreparing = () =>
@@ -153,9 +153,24 @@ test('Reset starts without the progress; Show me solves steps, fills in answers 
   // A reset ends by opening step 1.
   await expect(button('Show me')).toBeEnabled();
   await page.getByRole('button', { name: /^Step 3/ }).click();
-  await page.getByRole('button', { name: 'Show me' }).click();
+  const manifest = () => page.evaluate(() => window.drydock.files.read('greeter.yaml'));
+  const own = `# my notes\n${await manifest()}`;
+  await page.evaluate((text) => window.drydock.files.write('greeter.yaml', text), own);
+  const solution = region('Solution');
+  await button('Show me').click();
+  await expect(solution.getByRole('listitem')).toHaveText([/^Step 1: /, /^Step 2: /, /^Step 3: /]);
+  await expect(solution).not.toContainText('kubectl');
+  await button('Show the solution').click();
+  await expect(solution.getByRole('deletion')).toHaveText(['# my notes', /cpu: "64"/]);
+  await expect(solution).toContainText('changes greeter.yaml');
+  expect(await seriousProblems(page)).toEqual([]);
+  expect(await manifest()).toBe(own);
+  expect(await ok(page, 'get deployments')).not.toContain('greeter');
+
+  await button('Apply the solution').click();
   await expect(task(/Lower the CPU request/)).toContainText('(passed)');
-  await expect(page.getByText('Solution:', { exact: true })).toBeVisible();
+  await expect(solution).toContainText('The solution was applied.');
+  expect(await manifest()).not.toContain('cpu: "64"');
   await expect(page.getByRole('button', { name: /^Step 1.*done/ })).toBeVisible();
   await expect(page.getByRole('button', { name: /^Step 4: [^(]*$/ })).toBeVisible();
   await button(/^Step 2/).click();

@@ -24,3 +24,10 @@ export function resetLesson(page: Page): Promise<void> {
   page.once('dialog', (dialog) => void dialog.accept());
   return enterLesson(page, () => page.getByRole('button', { name: 'Reset', exact: true }).click());
 }
+
+/** Presses Show me, agrees to see the solution, and applies it to the end. */
+export async function applySolution(page: Page): Promise<void> {
+  for (const name of ['Show me', 'Show the solution', 'Apply the solution'])
+    await page.getByRole('button', { name, exact: true }).click();
+  await expect(page.getByText('The solution was applied.')).toBeVisible();
+}

@@ -69,6 +69,8 @@ test('a lesson checks its tasks, and its progress survives a reload', { tag: '@r
   await page.waitForText('Apply greeter.yaml');
   await page.click('Step 11');
   await page.click('Show me');
+  await page.click('Show the solution');
+  await page.click('Apply the solution');
   await page.waitForText('All tasks are complete');
   await page.reload();
   await page.click('Step 1: Declare the desired state (done)');

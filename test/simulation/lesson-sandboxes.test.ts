@@ -23,6 +23,7 @@ import { LessonRun } from '../../src/lessons/runner/run.ts';
 import { ensureLessonSandbox, placeLesson } from '../../src/lessons/sandboxes/placement.ts';
 import { bringBackAttempt, earlierAttempts, resetLesson } from '../../src/lessons/sandboxes/reset.ts';
 import { hostIn, recordIn } from '../../src/lessons/sandboxes/stored.ts';
+import { applySolution } from '../../src/lessons/testing/apply-solution.ts';
 import { smallConfig } from '../../src/lessons/testing/simulated.ts';
 import { commandsFor, terminalFor } from '../../src/lessons/verify/commands.ts';
 import { getOrInsert } from '../../src/lib/maps.ts';
@@ -190,8 +191,8 @@ test.each(seeds)(
         );
         if (solvedSteps > 0) {
           run.goTo(Math.min(solvedSteps, run.view.steps.length) - 1);
-          await run.show();
-          expect(run.view.showError, id).toBe('');
+          await applySolution(run);
+          expect(run.view.solution?.error, id).toBe('');
         }
         if (solvedSteps === Number.POSITIVE_INFINITY) expect(run.view.state, id).toBe('done');
         run.close();

@@ -3,13 +3,18 @@ import { extender, type KubeObject } from 'drydock';
 extender({
   name: 'power',
 
+  // Returns true, or the reason why the pod must not run on the node.
   filter(pod, node) {
     const spare = reading(node, 'power-cap') - reading(node, 'power-draw');
     if (Number.isNaN(spare)) return 'node(s) had no power readings';
     return wattsOf(pod) <= spare ? true : 'node(s) would exceed their power cap';
   },
 
-  prioritize: () => 0,
+  // Returns a whole number from 0 (worst) to 10 (best).
+  prioritize(pod, node) {
+    console.log('Scoring', node.metadata.name, 'for', pod.metadata.name);
+    return 0;
+  },
 });
 
 /** The watts that a pod's containers request. */

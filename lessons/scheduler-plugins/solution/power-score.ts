@@ -3,12 +3,14 @@ import { extender, type KubeObject } from 'drydock';
 extender({
   name: 'power',
 
+  // Returns true, or the reason why the pod must not run on the node.
   filter(pod, node) {
     const spare = reading(node, 'power-cap') - reading(node, 'power-draw');
     if (Number.isNaN(spare)) return 'node(s) had no power readings';
     return wattsOf(pod) <= spare ? true : 'node(s) would exceed their power cap';
   },
 
+  // Returns a whole number from 0 (worst) to 10 (best).
   prioritize(_pod, node) {
     const score = Math.round((35 - reading(node, 'temperature')) / 2);
     return Math.min(Math.max(score, 0), 10);

@@ -1,3 +1,4 @@
+# The settings of a cafe.
 apiVersion: v1
 kind: ConfigMap
 metadata:

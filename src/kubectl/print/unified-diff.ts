@@ -5,7 +5,7 @@ import { type StructuredPatchHunk, structuredPatch } from 'diff';
 /** The search is quadratic in the number of edits to lines that occur in both texts, so those are limited. */
 const maxCostlyEdits = 4000;
 
-const splitLines = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
+export const splitLines = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
 const joinLines = (lines: string[]): string => lines.map((line) => `${line}\n`).join('');
 
 function countMissing(lines: string[], other: string[]): number {
@@ -14,7 +14,7 @@ function countMissing(lines: string[], other: string[]): number {
 }
 
 /** A minimal diff or, beyond the limit, one hunk that replaces the whole text. */
-function findHunks(before: string[], after: string[]): StructuredPatchHunk[] {
+export function findHunks(before: string[], after: string[]): StructuredPatchHunk[] {
   const maxEditLength = maxCostlyEdits + countMissing(before, after) + countMissing(after, before);
   const patch = structuredPatch('', '', joinLines(before), joinLines(after), '', '', { context: 3, maxEditLength });
   if (patch) return patch.hunks;

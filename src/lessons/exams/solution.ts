@@ -6,11 +6,12 @@ import type { ExamTask } from './task.ts';
 
 const codeBlock = (text: string, language = 'text') => `~~~~~~${language}\n${text.trimEnd()}\n~~~~~~`;
 
-function linesOf({ operation, why, text }: Action): string[] {
-  const comment = why ? [`# ${why}`] : [];
-  if ('run' in operation) return [...comment, `kubectl ${operation.run.map((word) => shellQuote(word)).join(' ')}`];
-  if ('shell' in operation) return [...comment, operation.shell];
-  return 'wait' in operation || 'pass' in operation ? comment : [...comment, `# In the cluster view: ${text}`];
+function linesOf({ operation, why, edits, text }: Action): string[] {
+  const copies = Object.entries(edits).map(([file, version]) => `cp ${version} ${file}`);
+  const before = [...(why ? [`# ${why}`] : []), ...copies];
+  if ('run' in operation) return [...before, `kubectl ${operation.run.map((word) => shellQuote(word)).join(' ')}`];
+  if ('shell' in operation) return [...before, operation.shell];
+  return 'wait' in operation || 'pass' in operation ? before : [...before, `# In the cluster view: ${text}`];
 }
 
 /** The explanation, the solution's files and its commands, in Markdown. */

@@ -61,3 +61,10 @@ test('actions belong to the step whose task they wait for next', () => {
   expect(() => textsByStep('wait d')).toThrow('steps.txt:1: there is no task d');
   expect(() => textsByStep('wait c\nwait a')).toThrow('steps.txt:2: a belongs to step 1, and step 3 came before');
 });
+
+test('an edit belongs to the next action, and stays in the home directory', () => {
+  const actions = read('edit app/web.yaml v2.yaml\n# why\nkubectl apply -f app\nkubectl get pods');
+  expect(actions.map(({ edits }) => edits)).toEqual([{ 'app/web.yaml': 'v2.yaml' }, {}]);
+  for (const text of ['edit web.yaml', 'edit a b c', 'edit ../a b', 'edit /etc/a b', 'edit .bashrc b'])
+    expect(() => read(text)).toThrow('steps.txt:1: expected "edit FILE VERSION"');
+});

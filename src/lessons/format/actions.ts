@@ -32,6 +32,8 @@ export interface Action {
   operation: Operation;
   /** The comment above it. */
   why: string;
+  /** From the `edit` lines above it: for a file of the learner, the lesson's file whose text it has in this action. */
+  edits: Record<string, string>;
   /** The source text. */
   text: string;
   file: string;
@@ -39,7 +41,7 @@ export interface Action {
 }
 
 const known =
-  '"kubectl ...", "sh ...", "wait TASK", "until TASK kubectl ...", "answer TASK ...", "fails TASK", "kill", "start", "cut" or "heal NAME", "router block PORT", "router unblock", "router mtu BYTES", "pass SECONDS", "pause", "step N" or "resume"';
+  '"kubectl ...", "sh ...", "edit FILE VERSION", "wait TASK", "until TASK kubectl ...", "answer TASK ...", "fails TASK", "kill", "start", "cut" or "heal NAME", "router block PORT", "router unblock", "router mtu BYTES", "pass SECONDS", "pause", "step N" or "resume"';
 
 function parseCommand(text: string): Command | undefined {
   const [word, ...rest] = text.split(/\s+/);
@@ -119,18 +121,28 @@ function parseOperation(text: string): Operation | undefined {
   }
 }
 
+/** A path below the home directory. */
+const isOwnPath = (path: string) => path.split('/').every((part) => /^\w[\w.-]*$/.test(part));
+
 /** Reads a file of actions. Throws a LessonError. */
 export function parseActions({ name, text }: LessonFile): Action[] {
   const actions: Action[] = [];
   let why: string[] = [];
+  let edits: Action['edits'] = {};
   for (const [at, whole] of text.split(/\r?\n/).entries()) {
     const line = whole.trim();
     if (line.startsWith('#')) why.push(line.replace(/^#+\s*/, ''));
-    else if (line) {
+    else if (/^edit\s/.test(line)) {
+      const [, file = '', version, ...rest] = line.split(/\s+/);
+      if (!version || rest.length > 0 || !isOwnPath(file))
+        throw new LessonError(name, at + 1, `expected "edit FILE VERSION" with two relative paths, not "${line}"`);
+      edits[file] = version;
+    } else if (line) {
       const operation = parseOperation(line);
       if (!operation) throw new LessonError(name, at + 1, `expected ${known}, not "${line}"`);
-      actions.push({ operation, why: why.join(' '), text: line, file: name, line: at + 1 });
+      actions.push({ operation, why: why.join(' '), edits, text: line, file: name, line: at + 1 });
       why = [];
+      edits = {};
     }
   }
   return actions;

@@ -9,6 +9,7 @@ test.each<[string, string[]]>([
   ["sh echo 'a; cat index.js' > index.js", []],
   ['kubectl patch deploy/web --patch-file patch.yaml', ['patch.yaml']],
   ['kubectl create secret tls a --cert=tls.crt --key=tls.key', ['tls.crt', 'tls.key']],
+  ['linux sh docker build -t shop shop', ['shop']],
   ['kubectl apply -k base', ['base']],
   ['kubectl create configmap a --from-file=main=index.js', ['index.js']],
   ['sh grep a.b "index.js" && wc < Dockerfile', ['index.js', 'Dockerfile']],

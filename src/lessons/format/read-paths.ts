@@ -1,7 +1,7 @@
 // Guesses which of the terminal's files an action reads. Patterns, text and paths in containers are not among them.
 
-import type { Action } from './actions.ts';
 import { commandsOf, redirectsOf, wordsOf } from '../../lib/shell-commands.ts';
+import type { Action } from './actions.ts';
 
 const readsNoLocalFiles = /^(echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /;
 const fileFlagValue = /(?<=(^| )(-[fk]|--(filename|kustomize|patch-file|cert|key|values)|--from(-env)?-file)[ =])\S+/g;
@@ -23,7 +23,8 @@ function pathsOf([name = '', ...args]: string[]): string[] {
   const takesFileOperands = name !== 'kubectl' || args[0] === 'cp';
   const operands = takesFileOperands ? own.filter((arg) => !flagOrNumber.test(arg)) : [];
   const candidates = textFilter.test(name) ? operands.slice(1) : [name, ...operands];
-  return [...flagPaths, ...candidates.filter(looksLikePath)];
+  const buildContext = /^(docker|podman)$/.test(name) && args[0] === 'build' ? operands.slice(-1) : [];
+  return [...new Set([...flagPaths, ...candidates.filter(looksLikePath), ...buildContext])];
 }
 
 export function pathsReadBy({ operation }: Action): string[] {

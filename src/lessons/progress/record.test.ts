@@ -26,3 +26,12 @@ test('two tabs add to each other’s progress', () => {
   expect(open('a').progress).toMatchObject({ passed: ['x', 'y'], step: 1, ended: 3 });
   expect([open('a').missing, open('b').missing]).toEqual([['y'], ['x']]);
 });
+
+test('a task counts as helped if its solution was shown before it passed', () => {
+  const open = browser();
+  const record = open('a');
+  record.pass(['x'], 2);
+  record.markShown(['x', 'y', 'z']);
+  open('a').pass(['y', 'w'], 3);
+  expect(open('a')).toMatchObject({ state: { shown: ['y', 'z'] }, progress: { helped: ['y'] } });
+});

@@ -101,13 +101,21 @@ export class LessonRecord {
     }));
   }
 
+  /** Records that the learner has seen the solution of these tasks. */
+  markShown(tasks: readonly string[]): void {
+    const open = tasks.filter((task) => !this.progress.passed.includes(task));
+    this.setState({ shown: [...new Set([...this.state.shown, ...open])] });
+  }
+
   pass(tasks: readonly string[], now: number, revision = 1): void {
     const added = (passed: string[]) => [...new Set([...passed, ...tasks])];
     this.state = { ...this.state, passed: added(this.state.passed) };
-    this.update(({ passed }) => ({
+    const shown = tasks.filter((task) => this.state.shown.includes(task));
+    this.update(({ passed, helped }) => ({
       ...(passed.length === 0 && { revision }),
       started: true,
       passed: added(passed),
+      helped: [...new Set([...helped, ...shown])],
       ended: now,
       sandbox: this.#sandbox,
     }));

@@ -2,7 +2,6 @@
 
 import { type Answer, lessonKey, type Progress } from '../../cluster/storage/learner/progress-record.ts';
 import type { TextLanguage } from '../courses/language.ts';
-import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
 import { shownAnswer } from '../progress/answers.ts';
@@ -64,6 +63,8 @@ export interface TaskView {
   tips: readonly string[];
   /** How often the learner changed something, or answered in its field, and the task still did not pass. */
   tries: number;
+  /** The learner's last change to the cluster was probably meant for this task, and it did not pass. */
+  isMissed?: boolean;
 }
 
 export interface QuestionView {
@@ -86,10 +87,27 @@ export interface StepView {
   notes: string;
 }
 
-/** One thing that "Show me" did. */
-export interface Shown {
+/** One action of a solution, for the learner to carry out in this order. Any text may be empty. */
+export interface ListedAction {
+  /** Its line in the script. */
+  line: number;
   why: string;
-  what: string;
+  /** The learner's files that it reads, with the text that they must have. */
+  files: readonly LessonFile[];
+  command: string;
+  instruction: string;
+}
+
+/** "Show me". */
+export interface SolutionView {
+  stage: 'asking' | 'reading' | 'applying' | 'applied' | 'stopped';
+  /** The steps that it solves. Each part solves some tasks. There are no parts until the learner has agreed. */
+  steps: readonly { index: number; parts: readonly { tasks: string[]; actions: ListedAction[] }[] }[];
+  /** The line of the action that is running, or at which it stopped. Otherwise 0. */
+  line: number;
+  /** The learner's objects that were in the way and have been replaced, such as "pods/api". */
+  replaced: readonly string[];
+  error: string;
 }
 
 export interface LessonView {
@@ -119,9 +137,7 @@ export interface LessonView {
   assignment?: string | undefined;
   /** Files of the start state, as they were given to the learner. */
   startFiles: readonly LessonFile[];
-  /** What "Show me" did in this step, and what stopped it. */
-  shown: readonly Shown[];
-  showError: string;
+  solution?: SolutionView | undefined;
   scripts?: ScriptsView;
 }
 
@@ -158,8 +174,6 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
     solvable: lesson.solution.some(({ name }) => name === 'steps.txt'),
     assignment: lesson.assignment,
     startFiles: lesson.files,
-    shown: [],
-    showError: '',
     steps: lesson.steps.map(({ title, blocks, tasks, notes, pictures = lesson.diagrams }, at) => ({
       title,
       notes: notes && render.block(notes),
@@ -198,30 +212,4 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
       })),
     })),
   };
-}
-
-function actionText({ operation, why, text }: Action): string | undefined {
-  const command = 'answer' in operation ? operation.from : operation;
-  const target = (name: string) => (name === 'leader' ? 'the etcd leader' : name);
-  if ('run' in command) return `kubectl ${command.run.join(' ')}`;
-  if ('shell' in command) return command.shell;
-  if ('text' in command) return `answer: ${command.text}`;
-  if ('kill' in command) return `kill ${target(command.kill)}`;
-  if ('cut' in command) return `disconnect ${target(command.cut)} from the network`;
-  if ('heal' in command) return `reconnect ${target(command.heal)}`;
-  if ('router' in command) {
-    const { mtu, blockedUdpPorts: ports } = command.router ?? {};
-    if (mtu) return `set the router's MTU to ${mtu}`;
-    if (!ports) return "clear the router's faults";
-    return ports.length > 0 ? `block UDP ${ports[0]} at the router` : 'unblock UDP at the router';
-  }
-  if ('pass' in command) return `advance cluster time by ${command.pass} s`;
-  if ('wait' in command) return why ? 'wait' : undefined;
-  return text;
-}
-
-/** An action as "Show me" lists it. A wait without a comment is not listed. */
-export function describeAction(action: Action): Shown | undefined {
-  const what = actionText(action);
-  return what === undefined ? undefined : { why: action.why, what };
 }

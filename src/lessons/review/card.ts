@@ -2,7 +2,8 @@
 
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { renderInline, renderMarkdown } from '../render/markdown.ts';
-import { describeAction, type QuestionView, readProgress, type Shown, viewLesson } from '../render/view.ts';
+import { type ListedAction, type QuestionView, readProgress, viewLesson } from '../render/view.ts';
+import { listActions } from '../runner/listing.ts';
 import { solutionOfTask } from '../runner/solve.ts';
 import type { Miss } from './schedule.ts';
 
@@ -10,9 +11,7 @@ export interface TaskCard {
   /** HTML, as are the hints. */
   title: string;
   hints: readonly string[];
-  actions: Shown[];
-  /** The solution's files that the actions name. */
-  files: LessonFile[];
+  actions: ListedAction[];
 }
 
 export interface Card {
@@ -42,10 +41,13 @@ export const readOnlyRenderer = {
   inline: (text: string, lesson: Lesson) => withoutActions(renderInline(text, lesson)),
 };
 
-function solutionCard(lesson: Lesson, step: number, id: string): Pick<TaskCard, 'actions' | 'files'> {
-  const actions = solutionOfTask(lesson, step, id).flatMap((action) => describeAction(action) ?? []);
-  const words = actions.flatMap(({ what }) => what.split(/[\s=<;'"]+/));
-  return { actions, files: lesson.solution.filter(({ name }) => words.includes(name)) };
+/** Leaves out the files that are as the lesson gives them. */
+function solutionCard(lesson: Lesson, step: number, id: string): ListedAction[] {
+  const isGiven = ({ name, text }: LessonFile) => lesson.files.some((file) => file.name === name && file.text === text);
+  return listActions(lesson, solutionOfTask(lesson, step, id)).map((action) => ({
+    ...action,
+    files: action.files.filter((file) => !isGiven(file)),
+  }));
 }
 
 /** Requires a DOM. */
@@ -63,6 +65,6 @@ export function cardOf(lesson: Lesson, { kind, id, step }: Miss): Card {
         question: block.question,
       };
   const { title, tips } = tasks.find((task) => task.id === id)!;
-  const task = { title, hints: tips, ...solutionCard(lesson, step, id) };
+  const task = { title, hints: tips, actions: solutionCard(lesson, step, id) };
   return { stepTitle, context: contextOf(blocks), needsContext: isPractice, task };
 }

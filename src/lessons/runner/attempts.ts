@@ -31,14 +31,19 @@ export async function isTooEarly(cluster: Cluster, open: readonly TaskView[]): P
     );
 }
 
+/** `missed` are those of the `failed` tasks that the attempt was probably meant for. */
+type OnFailed = (failed: TaskView[], missed: TaskView[]) => void;
+
 export class Attempts {
   readonly #host: AttemptHost;
   readonly #openTasks: () => TaskView[];
-  readonly #onFailed: (tasks: TaskView[]) => void;
+  readonly #onFailed: OnFailed;
+  /** The messages of the open tasks before the learner's latest actions. */
+  #before: Map<string, string> | undefined;
   #cancelTimer: (() => void) | undefined;
   #closed = false;
 
-  constructor(host: AttemptHost, openTasks: () => TaskView[], onFailed: (tasks: TaskView[]) => void) {
+  constructor(host: AttemptHost, openTasks: () => TaskView[], onFailed: OnFailed) {
     this.#host = host;
     this.#openTasks = openTasks;
     this.#onFailed = onFailed;
@@ -47,13 +52,28 @@ export class Attempts {
   /** Reports the tasks without an answer field that do not pass soon. A slow start restarts that time. */
   begin(wasTooEarly = false): void {
     this.#cancelTimer?.();
+    this.#before ??= new Map(this.#openTasks().map(({ id, hint }) => [id, hint]));
     const cancel = this.#host.later(attemptDelay, async () => {
       const isEarly = await isTooEarly(this.#host.cluster, this.#openTasks());
       if (this.#closed || this.#cancelTimer !== cancel) return;
       if (isEarly || wasTooEarly) return this.begin(isEarly);
-      this.#onFailed(this.#openTasks().filter(({ field }) => !field));
+      this.#onFailed(
+        this.#openTasks().filter(({ field }) => !field),
+        this.#missedTasks(),
+      );
+      this.#before = undefined;
     });
     this.#cancelTimer = cancel;
+  }
+
+  /** The tasks whose message has changed, or else the first open one. None if a task has passed or the step was left. */
+  #missedTasks(): TaskView[] {
+    const open = this.#openTasks();
+    const hasProgressed = [...(this.#before?.keys() ?? [])].some((id) => !open.some((task) => task.id === id));
+    if (hasProgressed) return [];
+    const changed = open.filter(({ id, hint, field }) => !field && hint !== this.#before?.get(id));
+    // while an answer is due, commands serve to find it
+    return changed.length > 0 ? changed : open.slice(0, 1).filter(({ field }) => !field);
   }
 
   close(): void {

@@ -14,10 +14,10 @@ export interface Output {
   exitCode: number;
 }
 
-/** Runs commands in a directory that contains `files`. */
+/** Runs commands in a directory that contains `files`. `signal` interrupts them. */
 export interface Commands {
-  kubectl(args: string[], files: readonly LessonFile[]): Promise<Output>;
-  shell(line: string, files: readonly LessonFile[]): Promise<Output>;
+  kubectl(args: string[], files: readonly LessonFile[], signal?: AbortSignal): Promise<Output>;
+  shell(line: string, files: readonly LessonFile[], signal?: AbortSignal): Promise<Output>;
 }
 
 /** The files that a script can use: its own first, then those of solution/, files/ and start/. */
@@ -26,6 +26,21 @@ export function filesOf(lesson: Lesson, own: readonly LessonFile[] = []): Lesson
   for (const file of [...lesson.start, ...lesson.files, ...lesson.solution, ...own]) byName.set(file.name, file);
   return [...byName.values()];
 }
+
+function textOf(files: readonly LessonFile[], name: string): string {
+  const file = files.find((each) => each.name === name);
+  if (!file) throw new Error(`there is no file ${name}`);
+  return file.text;
+}
+
+/** The files after an action's `edit` lines. */
+export function withEdits(files: readonly LessonFile[], { edits }: Action): readonly LessonFile[] {
+  const edited = Object.entries(edits).map(([name, version]) => ({ name, text: textOf(files, version) }));
+  return edited.length === 0 ? files : [...files.filter(({ name }) => !Object.hasOwn(edits, name)), ...edited];
+}
+
+export const isSkipped = ({ operation }: Action, cluster: Cluster): boolean =>
+  'needsLinux' in operation && hasOnlyHollowNodes(cluster);
 
 /** What a script runs on. Any method may throw to abort it. */
 export interface Player {
@@ -40,7 +55,10 @@ export interface Player {
   /** Only for a bundled lesson. */
   program?: LessonProgram | undefined;
   submit?(task: string, answer: string): void;
-  onAction?(action: Action): void;
+  /** Called before each action. */
+  onAction?(action: Action): void | Promise<void>;
+  /** Called before objects that are in the way of a command are deleted. */
+  onReplace?(objects: readonly string[]): void;
 }
 
 const maxLeaderPolls = 30;
@@ -97,12 +115,6 @@ function programOf({ program }: Player): LessonProgram {
   return program;
 }
 
-function textOf({ files }: Player, name: string): string {
-  const file = files.find((each) => each.name === name);
-  if (!file) throw new Error(`there is no file ${name}`);
-  return file.text;
-}
-
 async function perform({ operation }: Action, player: Player): Promise<void> {
   const { cluster } = player;
   const process = async (name: string) => {
@@ -118,7 +130,7 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
   else if ('heal' in operation) cluster.faults.heal(await process(operation.heal), '*');
   else if ('router' in operation)
     cluster.faults.setRouter(operation.router ? { ...cluster.faults.router, ...operation.router } : {});
-  else if ('runProgram' in operation) programOf(player).run(textOf(player, operation.runProgram));
+  else if ('runProgram' in operation) programOf(player).run(textOf(player.files, operation.runProgram));
   else if ('stopProgram' in operation) programOf(player).stop();
   else if ('pass' in operation) await player.pass(operation.pass);
   else if ('pause' in operation) cluster.conductor.pause();
@@ -142,10 +154,10 @@ async function perform({ operation }: Action, player: Player): Promise<void> {
 /** Runs actions in order. Rejects with a LessonError for the line that failed. */
 export async function play(actions: readonly Action[], player: Player): Promise<void> {
   for (const action of actions) {
-    if ('needsLinux' in action.operation && hasOnlyHollowNodes(player.cluster)) continue;
-    player.onAction?.(action);
+    if (isSkipped(action, player.cluster)) continue;
     try {
-      await perform(action, player);
+      await player.onAction?.(action);
+      await perform(action, { ...player, files: withEdits(player.files, action) });
     } catch (error) {
       if (error instanceof LessonError) throw error;
       throw new LessonError(action.file, action.line, messageOf(error));

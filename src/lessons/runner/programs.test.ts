@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { readFolder } from '../format/folder.ts';
+import { applySolution } from '../testing/apply-solution.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
 const files = new Map([
@@ -28,13 +29,13 @@ function setUp(id: string, stored: Record<string, unknown> = {}) {
   const host = { cluster, put, later, recall, keep: () => {}, now: () => 0 } as unknown as RunHost;
   const same = (words: string) => words;
   const run = new LessonRun({ lesson: readFolder(id, files), checks: {} }, host, { block: same, inline: same });
-  return { run, programs, put };
+  return { run, programs, put, cluster };
 }
 
 async function showMe(id: string) {
   const { run, programs, put } = setUp(id);
-  await run.show();
-  return { programs, put, error: run.view.showError };
+  await applySolution(run);
+  return { programs, put, error: run.view.solution?.error };
 }
 
 test("a bundled lesson's script replaces, runs and stops its program", async () => {
@@ -62,4 +63,24 @@ test.each(['~code', 'course.code'])('the lesson %s cannot run code', async (id) 
   const { programs, error } = await showMe(id);
   expect(error).toBe('only a bundled lesson can run or stop a program');
   expect(programs.run).not.toHaveBeenCalled();
+});
+
+test('no program runs if its file cannot be written', async () => {
+  const { run, programs, put } = setUp('code');
+  put.mockRejectedValue(new Error('mine.ts: No space left on device'));
+  await applySolution(run);
+  expect(run.view.solution).toMatchObject({ stage: 'stopped', error: 'mine.ts: No space left on device' });
+  expect(programs.run).not.toHaveBeenCalled();
+});
+
+test('a read-only tab, which records nothing, does not reveal the program', async () => {
+  const { run, put, cluster } = setUp('code');
+  Object.assign(cluster, { readOnly: true });
+  await applySolution(run);
+  expect(run.view.solution).toMatchObject({
+    stage: 'asking',
+    steps: [{ parts: [] }],
+    error: expect.stringContaining('only follows'),
+  });
+  expect(put).not.toHaveBeenCalled();
 });

@@ -1,7 +1,7 @@
 // Runs a lesson's program for the script actions `run` and `stop program`, as the editor's buttons do.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Lesson, LessonFile } from '../format/format.ts';
+import type { Lesson } from '../format/format.ts';
 
 export interface LessonProgram {
   /** Replaces the program's text, and restarts it. */
@@ -9,13 +9,14 @@ export interface LessonProgram {
   stop(): void;
 }
 
-/**
- * The lesson's program is the first `.ts` file in files/. `put` shows its new text in the editor. Only a bundled lesson
- * may get this, because a program is the cluster's administrator.
- */
-export function lessonProgram(lesson: Lesson, cluster: Cluster, put?: (file: LessonFile) => void): LessonProgram {
+/** The lesson's program is the first `.ts` file in files/. */
+export const programName = (lesson: Lesson): string | undefined =>
+  lesson.files.find((file) => file.name.endsWith('.ts'))?.name;
+
+/** Only a bundled lesson may get this, because a program is the cluster's administrator. */
+export function lessonProgram(lesson: Lesson, cluster: Cluster): LessonProgram {
   const target = () => {
-    const name = lesson.files.find((file) => file.name.endsWith('.ts'))?.name;
+    const name = programName(lesson);
     if (!name) throw new Error('the lesson has no .ts file in files/');
     if (!cluster.programs) throw new Error('this cluster cannot run programs');
     return { name, programs: cluster.programs };
@@ -23,7 +24,6 @@ export function lessonProgram(lesson: Lesson, cluster: Cluster, put?: (file: Les
   return {
     run(text) {
       const { name, programs } = target();
-      put?.({ name, text });
       programs.run(name, text);
     },
     stop() {

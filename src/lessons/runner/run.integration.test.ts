@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { checksOf } from '../checks/evaluate.ts';
 import { readFolder } from '../format/folder.ts';
 import { loadLesson } from '../library.ts';
+import { applySolution } from '../testing/apply-solution.ts';
 import { onSimulatedCluster } from '../testing/simulated.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
@@ -45,6 +46,8 @@ const plain = { block: (markdown: string) => markdown, inline: (markdown: string
 
 interface Page {
   storage: Map<string, unknown>;
+  /** The files that the lesson has written. */
+  files: Map<string, string>;
   open(loaded: typeof own): Promise<LessonRun>;
   sh(line: string): Promise<string>;
   settle(): Promise<void>;
@@ -53,17 +56,19 @@ interface Page {
 const inPage = (work: (page: Page) => Promise<void>) =>
   onSimulatedCluster(5, (cluster, commands, wait) => {
     const storage = new Map<string, unknown>();
+    const files = new Map<string, string>();
     const host: RunHost = {
       cluster,
       commands,
       recall: (key) => storage.get(key),
       keep: (key, value) => void storage.set(key, value),
-      put: () => {},
+      put: ({ name, text }) => void files.set(name, text),
       now: () => cluster.simulation.now(),
       later: (milliseconds, callback) => cluster.simulation.after(milliseconds, callback),
     };
     return work({
       storage,
+      files,
       open: async (loaded) => {
         const run = new LessonRun(loaded, host, plain);
         await run.begin();
@@ -105,9 +110,9 @@ test("Show me replaces the learner's wrong attempt, says so, and fills in the an
   inPage(async ({ open, sh }) => {
     const run = await open(own);
     await sh('kubectl run api --image=busybox');
-    await run.show();
-    expect(run.view).toMatchObject({ state: 'done', showError: '' });
-    expect(run.view.shown[1]?.what).toContain('kubectl delete pods/api');
+    await applySolution(run);
+    expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
+    expect(run.view.solution?.replaced).toEqual(['pods/api']);
   }));
 
 test('Show me never replaces an object that predates the lesson', () =>
@@ -115,8 +120,8 @@ test('Show me never replaces an object that predates the lesson', () =>
     await sh('kubectl run api --image=redis');
     await settle();
     const run = await open(own);
-    await run.show();
-    expect(run.view.showError).toContain('redis, not nginx');
+    await applySolution(run);
+    expect(run.view.solution?.error).toContain('redis, not nginx');
     expect(await sh('kubectl get pod api -o jsonpath={.spec.containers[0].image}')).toBe('redis');
   }));
 
@@ -156,8 +161,8 @@ test('a lesson left half finished in progress format 1 can be completed', () =>
     expect(run.view).toMatchObject({ state: 'running', step: 2 });
     expect(storage.get('lesson/04-a-place-to-run')).toMatchObject({ format: 4, passed, helped: [], began: 5 });
     run.goTo(loaded.lesson.steps.length - 1);
-    await run.show();
-    expect(run.view).toMatchObject({ state: 'done', showError: '' });
+    await applySolution(run);
+    expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
   }));
 
 test('a lesson that was half finished in another sandbox can be completed', () =>
@@ -169,8 +174,8 @@ test('a lesson that was half finished in another sandbox can be completed', () =
     const run = await open(loaded);
     expect(storage.get('lesson-state/cluster-architecture')).toMatchObject({ started: true, passed });
     run.goTo(loaded.lesson.steps.length - 1);
-    await run.show();
-    expect(run.view).toMatchObject({ state: 'done', showError: '' });
+    await applySolution(run);
+    expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
   }));
 
 test('Show me restarts what it killed, even if the task to restart it has passed', () =>
@@ -178,7 +183,7 @@ test('Show me restarts what it killed, even if the task to restart it has passed
     const passed = ['version', 'pod-running', 'started-by', 'api-restarted', 'etcd-restarted', 'scheduled'];
     storage.set('lesson/cluster-architecture', { started: true, step: 3, passed });
     const run = await open(await loadLesson('cluster-architecture'));
-    await run.show();
+    await applySolution(run);
     expect(await sh('kubectl wait pod/hello-2 --for=condition=Ready --timeout=60s')).toContain('condition met');
   }));
 
@@ -194,15 +199,65 @@ test('a new learner starts on a step that was inserted first, and returns to it 
     expect((await open(loaded)).view.step).toBe(0);
   }));
 
-test('Show me stops when the lesson is closed', () =>
-  inPage(async ({ open, sh }) => {
-    const run = await open(await loadLesson('etcd-and-raft'));
-    const showing = run.show();
+const listingOf = (run: LessonRun) =>
+  run.view.solution?.steps.flatMap(({ parts }) => parts.flatMap(({ actions }) => actions)) ?? [];
+
+test('Show me asks first, and reading changes nothing but counts as help', () =>
+  inPage(async ({ open, sh, settle, storage, files }) => {
+    const run = await open(await loadLesson('yaml-basics'));
+    const shown = () => (storage.get('lesson-state/yaml-basics') as { shown: string[] }).shown;
+    await sh('kubectl create configmap cafe --from-literal=city=Lisbon');
+    await settle();
+    run.goTo(2);
+    await run.showMe.open();
+    await run.showMe.apply();
+    expect(run.view.solution).toMatchObject({ stage: 'asking', steps: [{ index: 1 }, { index: 2 }] });
+    expect([listingOf(run), shown()]).toEqual([[], []]);
+
+    await run.showMe.reveal();
+    await settle();
+    expect(listingOf(run)).toMatchObject([
+      { command: 'kubectl apply -f yaml-basics/bakery.yaml', files: [{ name: 'yaml-basics/bakery.yaml' }] },
+      { command: 'kubectl apply -f yaml-basics/kiosk.yaml', files: [{ name: 'yaml-basics/kiosk.yaml' }] },
+    ]);
+    expect(shown()).toEqual(['errors-fixed', 'quoted']);
+    expect(files.size).toBe(0);
+    expect(await sh('kubectl get configmaps -o name')).not.toMatch(/bakery|kiosk/);
+
+    // The learner solves one of the tasks by hand, after a reload.
+    const kiosk = listingOf(run)[1]?.files[0]?.text;
     run.close();
-    await showing;
-    expect(run.view.shown).toHaveLength(1);
-    expect(await sh('kubectl get configmaps -o name')).not.toContain('after-failover');
+    const reopened = await open(await loadLesson('yaml-basics'));
+    await sh(`kubectl apply -f - <<'END'\n${kiosk}END`);
+    reopened.goTo(2);
+    await settle();
+    expect(storage.get('lesson/yaml-basics')).toMatchObject({ passed: ['key-added', 'quoted'], helped: ['quoted'] });
+
+    await reopened.showMe.open();
+    expect(reopened.view.solution).toMatchObject({ stage: 'reading', steps: [{ index: 1 }] });
+    await reopened.showMe.apply();
+    expect([...files.keys()]).toEqual(['yaml-basics/bakery.yaml']);
+    expect(storage.get('lesson/yaml-basics')).toMatchObject({ helped: ['quoted', 'errors-fixed'] });
   }));
+
+test.each(['stopped', 'closed'])('Show me interrupts its command when it is %s', (how) =>
+  inPage(async ({ open, sh, settle }) => {
+    const slow = `kubectl create configmap first\nsh sleep 8 && kubectl create configmap second\n${solution}`;
+    const run = await open({ ...own, lesson: { ...lesson, solution: [{ name: 'steps.txt', text: slow }] } });
+    const applying = applySolution(run);
+    await settle();
+    if (how === 'stopped') run.showMe.stop();
+    else run.close();
+    await applying;
+    expect(run.view.solution).toMatchObject({ stage: 'stopped', line: 2, error: '' });
+    await settle();
+    await settle();
+    expect((await sh('kubectl get configmaps,pods -o name')).match(/first|second|api/g)).toEqual(['first']);
+    if (how === 'closed') return;
+    await run.showMe.apply();
+    expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
+  }),
+);
 
 test('waitForProxies: false also holds after returning to a lesson for which an earlier release undid it', () =>
   inPage(async ({ open, sh, settle }) => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { slowStartCondition } from '../../api/slow-start.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Check } from '../check.ts';
+import type { Check, Verdict } from '../check.ts';
 import { readFolder } from '../format/folder.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
@@ -23,7 +23,7 @@ minutes: 1
   - answer: Colour
 `;
 
-function createRun(check: Check, cluster: object = {}): LessonRun {
+function createRun(check: Check, cluster: object = {}, source = text, second = check): LessonRun {
   const stored = new Map<string, unknown>([['lesson-state/90-lamps', { started: true, format: 2 }]]);
   const host: RunHost = {
     cluster: {
@@ -44,9 +44,9 @@ function createRun(check: Check, cluster: object = {}): LessonRun {
       return () => clearTimeout(timer);
     },
   };
-  const lesson = readFolder('90-lamps', new Map([['lesson.md', text]]));
+  const lesson = readFolder('90-lamps', new Map([['lesson.md', source]]));
   const same = (words: string) => words;
-  return new LessonRun({ lesson, checks: { first: check, second: check } }, host, { block: same, inline: same });
+  return new LessonRun({ lesson, checks: { first: check, second } }, host, { block: same, inline: same });
 }
 
 test('a task is checked only once its step is opened, since it may pass by chance earlier', async () => {
@@ -108,5 +108,29 @@ test('a change to the cluster is no failed attempt at an answer field', async ()
     await vi.advanceTimersByTimeAsync(10_000);
   }
   expect(run.view.steps.map(({ tasks }) => tasks[0]?.tries)).toEqual([1, 0]);
+  run.close();
+});
+
+test.each<[string, [Verdict, Verdict], boolean[]]>([
+  ['changes nothing', ['Off.', 'Off.'], [true, false]],
+  ['gets the second task wrong', ['Off.', 'Red, not green.'], [false, true]],
+  ['solves the first task', [true, 'Red, not green.'], [false, false]],
+])('the response to a first try that %s', async (_, after, missed) => {
+  const subscribe = vi.fn((_: (events: object[]) => void) => () => {});
+  const cluster = { trace: { subscribe, events: () => [] }, clock: { now: () => 0, paused: true } };
+  const oneStep = text.replace('## Two', '').replace('  - answer: Colour', '');
+  let verdicts: [Verdict, Verdict] = ['Off.', 'Off.'];
+  const run = createRun(
+    async () => verdicts[0],
+    cluster,
+    oneStep,
+    async () => verdicts[1],
+  );
+  await run.begin();
+  await vi.advanceTimersByTimeAsync(1000);
+  verdicts = after;
+  subscribe.mock.lastCall?.[0]([{ time: 1, gate: 'committed', detail: { user: 'kubernetes-admin' } }]);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(run.view.steps[0]?.tasks.map(({ isMissed }) => isMissed)).toEqual(missed);
   run.close();
 });

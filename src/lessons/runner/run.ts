@@ -6,16 +6,13 @@ import { messageOf } from '../../lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import { isOwnId } from '../courses/own-id.ts';
-import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
-import { LessonError } from '../format/lesson-error.ts';
 import { ScenarioRun, type ScriptHost } from '../killercoda/run.ts';
 import { verifyTask } from '../killercoda/scenario.ts';
 import { LessonRecord, type RecordHost } from '../progress/record.ts';
 import { addedTasks, optionalTasks, storedIndexes } from '../progress/revisions.ts';
 import {
   type Answer,
-  describeAction,
   type LessonView,
   type Progress,
   type Renderer,
@@ -28,7 +25,7 @@ import { configureProxyWait, startLesson } from './lifecycle.ts';
 import { type Commands, filesOf, type Player } from './play.ts';
 import { lessonProgram } from './programs.ts';
 import { replayPassed } from './replay.ts';
-import { solveStep } from './solve.ts';
+import { ShowMe } from './show-me.ts';
 
 export interface RunHost extends RecordHost, AttemptHost {
   commands: Commands;
@@ -36,8 +33,8 @@ export interface RunHost extends RecordHost, AttemptHost {
   scripts?: ScriptHost | undefined;
   /** Resolves once the site's course has created its objects, which the start state may need. */
   waitForCourse?: (() => Promise<void>) | undefined;
-  /** Puts a file into the editor. */
-  put(file: LessonFile): void;
+  /** Gives a file of the learner this text. If it had another, that goes to the trash. */
+  put(file: LessonFile): void | Promise<void>;
   /** Real time, in ms since the epoch. */
   now(): number;
 }
@@ -65,12 +62,10 @@ export class LessonRun {
   #dirty = true;
   #checking = false;
   #closed = false;
-  /** "Show me" is running. */
-  #showing = false;
-  #showingStep = 0;
   /** Cluster time until which changes were the lesson's own. */
   #workedUntil = 0;
   readonly #attempts: Attempts;
+  readonly showMe: ShowMe;
 
   constructor(loaded: { lesson: Lesson; checks: Record<string, Check> }, host: RunHost, render: Renderer) {
     this.#lesson = loaded.lesson;
@@ -81,8 +76,27 @@ export class LessonRun {
     this.#attempts = new Attempts(
       host,
       () => this.#openTasks(),
-      (failed) => this.#addTries(failed),
+      (failed, missed) => {
+        this.#addTries(failed);
+        this.#set({ steps: this.#withTaskChanges(({ id }) => ({ isMissed: missed.some((task) => task.id === id) })) });
+      },
     );
+    this.showMe = new ShowMe(loaded.lesson, {
+      cluster: host.cluster,
+      record: this.#record,
+      currentStep: () => this.#view.step,
+      player: () => this.#player(),
+      put: (file) => host.put(file),
+      onChange: (solution) => {
+        if (this.#isApplying) this.#workedUntil = host.cluster.clock.now();
+        this.#set({ solution });
+      },
+    });
+  }
+
+  /** "Show me" is changing the cluster. */
+  get #isApplying(): boolean {
+    return this.#view.solution?.stage === 'applying';
   }
 
   get #progress(): Progress {
@@ -117,7 +131,7 @@ export class LessonRun {
     this.#disposers.push(
       this.#host.cluster.trace.subscribe((events) => {
         this.#dirty = true;
-        if (this.#showing || this.#view.state === 'loading') return;
+        if (this.#isApplying || this.#view.state === 'loading') return;
         if (events.some((event) => event.time > this.#workedUntil && isLearnerAction(event))) this.#attempts.begin();
       }),
     );
@@ -206,7 +220,8 @@ export class LessonRun {
   goTo(step: number): void {
     if (step < 0 || step >= this.#view.steps.length || step === this.#view.step) return;
     this.#record.update(() => ({ step: storedIndexes(this.#lesson.steps)[step] ?? step }));
-    this.#set({ step, shown: [], showError: '' });
+    this.showMe.close();
+    this.#set({ step });
     void this.#scenario?.enter(step);
     this.#dirty = true;
   }
@@ -238,29 +253,9 @@ export class LessonRun {
     void this.#check();
   }
 
-  /** "Show me": solves the current step, after any unsolved steps before it. */
-  async show(): Promise<void> {
-    if (this.#showing) return;
-    const last = this.#view.step;
-    this.#set({ shown: [], showError: '' });
-    this.#showing = true;
-    try {
-      for (let step = 0; step <= last; step++) {
-        this.#showingStep = step;
-        const { since } = this.#record.state;
-        const skip = [...this.#progress.passed, ...(step < last ? this.#optional : [])];
-        await solveStep(this.#lesson, step, this.#player(), { skip, since });
-      }
-    } catch (error) {
-      this.#set({ showError: error instanceof LessonError ? error.problem : messageOf(error) });
-    } finally {
-      this.#showing = false;
-      this.#workedUntil = this.#host.cluster.clock.now();
-    }
-  }
-
   close(): void {
     this.#closed = true;
+    this.showMe.stop();
     this.#scenario?.close();
     this.#attempts.close();
     for (const end of this.#disposers) end();
@@ -270,14 +265,11 @@ export class LessonRun {
     let waited = { task: '', time: 0 };
     const { id } = this.#lesson;
     const isBundled = !id.startsWith('~') && !isOwnId(id);
-    // A replay, unlike "Show me", must not overwrite the learner's code.
-    const put = this.#showing ? (file: LessonFile) => this.#host.put(file) : undefined;
     return {
-      program: isBundled ? lessonProgram(this.#lesson, this.#host.cluster, put) : undefined,
+      program: isBundled ? lessonProgram(this.#lesson, this.#host.cluster) : undefined,
       cluster: this.#host.cluster,
       commands: this.#host.commands,
       files: filesOf(this.#lesson),
-      onAction: (action) => this.#report(action),
       submit: (task, answer) => this.submit(task, answer),
       pass: (seconds) => this.#host.cluster.clock.fastForward(seconds * 1000),
       passed: async (task) => {
@@ -288,8 +280,6 @@ export class LessonRun {
           waited.time = 0;
           return false;
         }
-        if (this.#showing && !this.#progress.helped.includes(task))
-          this.#record.update(({ helped }) => ({ helped: [...helped, task] }));
         return true;
       },
       rest: async (milliseconds = restTime) => {
@@ -304,17 +294,6 @@ export class LessonRun {
   #hintOf(task: string): string {
     const found = this.#view.steps.flatMap(({ tasks }) => tasks).find(({ id }) => id === task);
     return found?.hint || `${task} does not pass`;
-  }
-
-  /** Lists an action of "Show me", and puts the manifest it uses into the editor. */
-  #report(action: Action): void {
-    if (!this.#showing) return;
-    this.#assertOpen();
-    const description = describeAction(action);
-    if (description) this.#set({ shown: [...this.#view.shown, description] });
-    const words = 'run' in action.operation ? action.operation.run : [];
-    const file = this.#lesson.solution.find(({ name }) => words.includes(name));
-    if (file && this.#lesson.files.some(({ name }) => name === file.name)) this.#host.put(file);
   }
 
   #withTaskChanges(change: (task: TaskView) => Partial<TaskView>): StepView[] {
@@ -361,7 +340,7 @@ export class LessonRun {
     this.#checking = true;
     try {
       // a later step's condition may hold by chance before that step is reached
-      const current = this.#showing ? this.#showingStep : this.#view.step;
+      const current = this.showMe.applyingStep ?? this.#view.step;
       const reached = this.#view.steps.slice(0, current + 1).flatMap(({ tasks }) => tasks.map(({ id }) => id));
       const open = Object.entries(this.#checks).filter(
         ([id]) => reached.includes(id) && !this.#progress.passed.includes(id),
@@ -376,14 +355,18 @@ export class LessonRun {
       const passed = Object.keys(verdicts).filter((id) => verdicts[id] === true);
       if (passed.length > 0) this.#pass(passed);
       const isWrong = (verdict?: string | true) => typeof verdict === 'string' && !isUndecided(verdict);
-      if (!this.#showing)
+      if (!this.#isApplying)
         this.#addTries(
           this.#openTasks().filter(({ id, field }) => field?.checking && !invalid.has(id) && isWrong(verdicts[id])),
         );
       const steps = this.#withTaskChanges((task) => {
         const verdict = verdicts[task.id];
         if (verdict === undefined) return {};
-        const checked = task.field && { field: { ...task.field, checking: false } };
+        const checked = {
+          ...(task.field && { field: { ...task.field, checking: false } }),
+          // the last change was right after all
+          ...(passed.length > 0 && { isMissed: false }),
+        };
         if (verdict === true) return { ...checked, state: 'passed', hint: '', isInvalid: false };
         return { ...checked, hint: verdict, isInvalid: invalid.has(task.id) };
       });

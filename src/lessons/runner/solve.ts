@@ -1,4 +1,4 @@
-// "Show me": plays the solution of a step that the learner may have partly solved, in any order.
+// Plays the solution of a step that the learner may have partly solved, in any order.
 
 import { type Action, actionsByStep, parseActions, taskOf } from '../format/actions.ts';
 import type { Lesson } from '../format/format.ts';
@@ -69,7 +69,7 @@ const isLostInElection = (stderr: string, cluster: Player['cluster']) =>
  * Commands that tolerate work already done. An object that a command cannot create or update, because the learner
  * created it during the lesson, is replaced: it may differ from the solution's, or have been created too early.
  */
-export function idempotent({ cluster, commands, onAction }: Player, action: Action, since: number): Commands {
+export function idempotent({ cluster, commands, onReplace }: Player, action: Action, since: number): Commands {
   const attempt = async (run: () => Promise<Output>): Promise<Output> => {
     const namespace = /\s(?:-n|--namespace)[ =](?<name>[\w-]+)/.exec(action.text)?.groups?.name;
     const scope = namespace ? ['-n', namespace] : [];
@@ -94,9 +94,8 @@ export function idempotent({ cluster, commands, onAction }: Player, action: Acti
       if (replaced.size === countBefore) {
         return isAlreadyDone(action.text, output.stderr) ? { ...output, exitCode: 0 } : output;
       }
-      const args = ['delete', ...replaced, ...scope, '--now', '--timeout=60s'];
-      onAction?.({ ...action, operation: { run: args }, why: 'The object already exists: delete it and retry.' });
-      await commands.kubectl(args, []);
+      onReplace?.([...replaced]);
+      await commands.kubectl(['delete', ...replaced, ...scope, '--now', '--timeout=60s'], []);
     }
   };
   return {
@@ -114,9 +113,29 @@ interface StepState {
 
 const undoesFault = ({ text }: Action) => /^(start|heal|resume)\b/.test(text);
 
+/** The actions that solve a step's tasks other than `skip`, grouped by task. */
+export function groupsToPlay(
+  lesson: Lesson,
+  step: number,
+  skip: readonly string[],
+  solution = solutionOf(lesson),
+): Action[][] {
+  if (lesson.steps[step]?.tasks.every(({ id }) => skip.includes(id))) return [];
+  const groups: Action[][] = [];
+  for (const group of byTask(solution[step] ?? [])) {
+    const tasks = group.flatMap((action) => taskOf(action) ?? []);
+    const isSolved = tasks.length > 0 && tasks.every((task) => skip.includes(task));
+    if (!isSolved) groups.push(group);
+    // A solved group may still have to undo the faults of one that was just played.
+    else groups.at(-1)?.push(...group.filter(undoesFault));
+  }
+  return groups;
+}
+
 export async function solveStep(lesson: Lesson, step: number, player: Player, { skip, since }: StepState) {
   const solution = solutionOf(lesson);
-  if (lesson.steps[step]?.tasks.every(({ id }) => skip.includes(id))) return;
+  const actions = groupsToPlay(lesson, step, skip, solution).flat();
+  if (actions.length === 0) return;
 
   // Commands would block in a paused cluster. A script that single-steps pauses it again.
   const earlierActions = solution.slice(0, step).flat();
@@ -124,18 +143,8 @@ export async function solveStep(lesson: Lesson, step: number, player: Player, { 
   const { conductor } = player.cluster;
   if (conductor.state.paused && lastToggle?.text !== 'pause') conductor.resume();
 
-  let hasPlayed = false;
-  for (const group of byTask(solution[step] ?? [])) {
-    const tasks = group.flatMap((action) => taskOf(action) ?? []);
-    const isSolved = tasks.length > 0 && tasks.every((task) => skip.includes(task));
-    if (isSolved && !hasPlayed) continue;
-    hasPlayed = true;
-
-    // A solved group may still have to undo the faults of one that was just played.
-    const actions = isSolved ? group.filter(undoesFault) : group;
-    for (const action of actions) {
-      if (isFaultInjected(action, solution.flat(), player)) continue;
-      await play([action], { ...player, commands: idempotent(player, action, since) });
-    }
+  for (const action of actions) {
+    if (isFaultInjected(action, solution.flat(), player)) continue;
+    await play([action], { ...player, commands: idempotent(player, action, since) });
   }
 }

@@ -24,7 +24,7 @@ export const directoryOf = (files: readonly LessonFile[], others: Record<string,
   memoryFiles({ ...others, ...Object.fromEntries(files.map(({ name, text }) => [name, text])) });
 
 export function commandsFor(terminal: Terminal, directoryFor = directoryOf): Commands {
-  const collect = async (run: (io: ShellIo) => Promise<number>, files: readonly LessonFile[]) => {
+  const collect = async (run: (io: ShellIo) => Promise<number>, files: readonly LessonFile[], signal?: AbortSignal) => {
     const output = { stdout: '', stderr: '' };
     const appendTo = (stream: keyof typeof output) => {
       const decoder = new TextDecoder();
@@ -33,11 +33,16 @@ export function commandsFor(terminal: Terminal, directoryFor = directoryOf): Com
       };
     };
     const streams = { stdout: appendTo('stdout'), stderr: appendTo('stderr') };
-    const exitCode = await run({ ...terminal, ...streams, files: directoryFor(files) });
+    const exitCode = await run({
+      ...terminal,
+      ...streams,
+      ...(signal && { signal, hangup: signal }),
+      files: directoryFor(files),
+    });
     return { ...output, exitCode };
   };
   return {
-    kubectl: (args, files) => collect((io) => runKubectl(args, io), files),
-    shell: (line, files) => collect((io) => runShell(line, io), files),
+    kubectl: (args, files, signal) => collect((io) => runKubectl(args, io), files, signal),
+    shell: (line, files, signal) => collect((io) => runShell(line, io), files, signal),
   };
 }

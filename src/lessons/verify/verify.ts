@@ -1,5 +1,5 @@
 // Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint,
-// and a solution must pass all tasks.
+// and a solution must pass all tasks. In a "Show me" scenario, the solution is typed as that button lists it.
 
 import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';
 import { portabilityReason } from '../../api/portability.ts';
@@ -12,6 +12,7 @@ import type { Action } from '../format/actions.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError, ScriptError } from '../format/lesson-error.ts';
 import { configureProxyWait, enableLessonAddons, startLesson } from '../runner/lifecycle.ts';
+import { commandLine, filesReadBy } from '../runner/listing.ts';
 import { type Commands, filesOf, type Player, play } from '../runner/play.ts';
 import type { LessonProgram } from '../runner/programs.ts';
 import { solveStep } from '../runner/solve.ts';
@@ -48,6 +49,23 @@ async function assertPortable(commands: Commands): Promise<void> {
     if (objects.some(({ metadata }) => metadata.uid === uid && !metadata.deletionTimestamp))
       throw new ScriptError('solution/steps.txt', `${kind} ${name} would fail on a real cluster: ${message}`);
   }
+}
+
+/**
+ * A learner who follows the listing: each command is typed in the shell, and finds only the lesson's starter files and
+ * those that are listed with it.
+ */
+function typingListing(lesson: Lesson, player: Player): Player {
+  let files = lesson.files;
+  const type = (line: string) => player.commands.shell(line, files);
+  return {
+    ...player,
+    commands: { kubectl: (run) => type(commandLine({ run })), shell: type },
+    onAction: (action) => {
+      files = [...lesson.files, ...filesReadBy(lesson, action)];
+      return player.onAction?.(action);
+    },
+  };
 }
 
 /** Rejects with a LessonError if the lesson does not behave as required. */
@@ -96,10 +114,11 @@ export async function runScenario(
       while (monotonic(cluster.clock) < end) await wait();
     },
   };
+  const learner = scenario.kind === 'show me' ? typingListing(lesson, player) : player;
   const ownFiles = { solution: lesson.solution, ways: lesson.ways, wrong: lesson.wrong };
   const playOwn = (actions: readonly Action[]) => {
     const folder = actions[0]?.file.split('/')[0] as keyof typeof ownFiles | undefined;
-    return play(actions, { ...player, files: filesOf(lesson, folder ? ownFiles[folder] : []) });
+    return play(actions, { ...learner, files: filesOf(lesson, folder ? ownFiles[folder] : []) });
   };
 
   const assertFailsAtStart = async (step: Step) => {
@@ -134,7 +153,7 @@ export async function runScenario(
     await wait();
     for (const { id } of lesson.steps[at]?.tasks ?? []) await passed(id);
     try {
-      await solveStep(lesson, at, player, { skip: [...done], since });
+      await solveStep(lesson, at, learner, { skip: [...done], since });
     } catch (error) {
       if (!(error instanceof LessonError)) throw error;
       const lines = before.map(({ line }) => line).join(', ') || 'none';

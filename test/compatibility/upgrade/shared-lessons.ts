@@ -76,10 +76,10 @@ const inventory = `${fileInventory} &&
 const serverOf = (setup: Setup, build: string) => ({ ...setup, build, host: 'localhost', port: setup.port + 1 });
 const inventoriesFile = ({ profile }: Setup) => join(profile, 'shared-lessons.json');
 
-async function solve(page: Page, id: string, step: string): Promise<void> {
+async function solve(page: Page, id: string, step: string, confirmations: string[] = []): Promise<void> {
   await setHash(page, `#lesson/${id}/${step}`);
   await shows(page, /Tasks 0\/\d/);
-  await click(page, 'Show me');
+  for (const label of ['Show me', ...confirmations]) await click(page, label);
   await shows(page, /Tasks (\d)\/\1 Show me/);
 }
 
@@ -121,7 +121,7 @@ async function checkSharedLesson(page: Page, lesson: SharedLesson, written: stri
   await openLesson(page, `#lesson/${id}/${remainingStep ? solvedStep : 'recap'}`);
   await checkIntact();
   if (remainingStep) {
-    await solve(page, id, remainingStep);
+    await solve(page, id, remainingStep, ['Show the solution', 'Apply the solution']);
     await checkCompleted(page, id);
   }
   log(`${id} is intact after a visit to ${next.id}`);

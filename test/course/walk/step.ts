@@ -1,7 +1,9 @@
 // Takes one step of a lesson: answers its questions, presses its run buttons (with --by=mouse),
 // and follows the solution for the tasks that are still open.
-import type { Action, Command } from '../../../src/lessons/format/actions.ts';
+import type { Action } from '../../../src/lessons/format/actions.ts';
 import type { Lesson, Step } from '../../../src/lessons/format/format.ts';
+import { commandLine, filesReadBy } from '../../../src/lessons/runner/listing.ts';
+import { programName } from '../../../src/lessons/runner/programs.ts';
 import { solutionOf } from '../../../src/lessons/runner/solve.ts';
 import { keysFor } from '../../../src/ui/learn/session/commands.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -10,12 +12,6 @@ import type { Learner } from './learner.ts';
 
 /** As long as "Show me" waits. */
 const taskTimeoutSeconds = 240;
-
-/** Quotes an argument for the shell; steps.txt is written without quoting. */
-const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-
-const commandLine = (command: Command) =>
-  'run' in command ? `kubectl ${command.run.map(quoted).join(' ')}` : command.shell;
 
 /** The tasks with their checks' messages, on one line. */
 async function describeTasks({ tasks }: Learner): Promise<string> {
@@ -62,17 +58,6 @@ async function followText(learner: Learner, shellNode: string | undefined): Prom
   }
 }
 
-const objectIn = (text: string) => /^kind: (.+)\nmetadata:\n {2}name: (.+)/m.exec(text)?.[0];
-
-/** The lesson file that a learner would edit into this solution file: the one that defines the same object. */
-const editedFor = (lesson: Lesson, name: string) => {
-  const wanted = lesson.solution.find((file) => file.name === name)?.text ?? '';
-  const given = lesson.files.find(
-    (file) => objectIn(file.text) !== undefined && objectIn(file.text) === objectIn(wanted),
-  );
-  return wanted && given ? { name: given.name, text: wanted } : undefined;
-};
-
 /** Starts the program in the editor where the text says so, with the lines that the text adds to it. */
 async function startProgram(learner: Learner, lesson: Lesson, step: Step | undefined): Promise<boolean> {
   const text = step?.blocks.map((block) => ('text' in block ? block.text : '')).join('\n') ?? '';
@@ -84,24 +69,16 @@ async function startProgram(learner: Learner, lesson: Lesson, step: Step | undef
   return true;
 }
 
-/** Adds the solution files that a command refers to, recursively. */
-async function addFiles(learner: Learner, lesson: Lesson, command: string, seen = new Set<string>()): Promise<void> {
-  for (const { name, text } of lesson.solution) {
-    if (seen.has(name) || !command.includes(name)) continue;
-    seen.add(name);
-    await learner.write(name, text);
-    await addFiles(learner, lesson, text, seen);
-  }
-}
-
 async function act(
   learner: Learner,
   lesson: Lesson,
   step: Step | undefined,
-  { operation }: Action,
+  action: Action,
   byMouse: boolean,
 ): Promise<void> {
   const { page } = learner;
+  const { operation } = action;
+  for (const { name, text } of filesReadBy(lesson, action)) await learner.write(name, text);
   const press = (name: string | RegExp) => page.getByRole('button', { name }).first().click();
   /** Runs an action once, or until a task passes. */
   const repeat = async (until: string | undefined, run: () => Promise<unknown>) => {
@@ -114,26 +91,18 @@ async function act(
   if ('run' in operation || 'shell' in operation) {
     const line = commandLine(operation);
     const file = /^kubectl apply -f (\S+)$/.exec(line)?.[1];
-    const edited = byMouse && file ? editedFor(lesson, file) : undefined;
-    if (edited) await learner.write(edited.name, edited.text);
-    else await addFiles(learner, lesson, line);
-    await repeat(operation.until, () => (byMouse && file ? learner.apply(edited?.name ?? file) : learner.type(line)));
+    await repeat(operation.until, () => (byMouse && file ? learner.apply(file) : learner.type(line)));
   } else if ('answer' in operation) {
     const { answer, from, until } = operation;
     const task = step?.tasks.findIndex(({ id }) => id === answer) ?? -1;
     if (task < 0) throw new Error(`${answer} is not a task of this step`);
-    if (!('text' in from)) await addFiles(learner, lesson, commandLine(from));
     await repeat(until, async () =>
       learner.answer(task, 'text' in from ? from.text : await learner.outputOf(commandLine(from))),
     );
   } else if ('runProgram' in operation) {
-    const program = lesson.files.find(({ name }) => name.endsWith('.ts'))!;
-    const { text } = lesson.solution.find(({ name }) => name === operation.runProgram) ?? program;
-    await learner.write(program.name, text);
-    await learner.run(program.name);
+    await learner.run(programName(lesson)!);
     await page.locator('footer').getByText('Running.', { exact: true }).waitFor({ timeout: 60_000 });
-  } else if ('stopProgram' in operation)
-    await learner.stop(lesson.files.find(({ name }) => name.endsWith('.ts'))!.name);
+  } else if ('stopProgram' in operation) await learner.stop(programName(lesson)!);
   else if ('kill' in operation) await learner.click(operation.kill, 'Kill');
   else if ('start' in operation) await learner.click(operation.start, 'Start');
   else if ('cut' in operation) await learner.click(operation.cut, 'Cut network');
@@ -161,6 +130,12 @@ export async function skimStep(learner: Learner, step: Step): Promise<boolean> {
   // An earlier step's solution may still be running.
   if (!(await eventually(page, () => showMe.isVisible(), 10))) return false;
   await showMe.dispatchEvent('click');
+  const choice = page.locator('button', { hasText: /^\s*(Show|Apply) the solution\s*$/ });
+  if ((await choice.textContent())?.includes('Show')) await choice.dispatchEvent('click');
+  // The last task may pass by itself meanwhile.
+  const apply = choice.filter({ hasText: 'Apply' });
+  await eventually(page, async () => (await apply.count()) > 0 || isPassed(learner, step), 10);
+  await apply.evaluateAll((buttons: HTMLElement[]) => buttons[0]?.click());
   let polls = 0;
   const hurry = async () => {
     if (await isPassed(learner, step)) return true;

@@ -24,7 +24,7 @@ export interface Progress {
   /** Texts of answer fields, by task. */
   submitted: Record<string, string>;
   tries: Record<string, number>;
-  /** Tasks that "Show me" solved. */
+  /** Tasks that passed after "Show me" had shown their solution. */
   helped: string[];
   /** Milliseconds since the epoch: when it began, and when the last task passed. */
   began: number;
@@ -49,6 +49,8 @@ export interface LessonState {
   startPart: number | undefined;
   /** The tasks that passed in this sandbox. */
   passed: string[];
+  /** The tasks whose solution was shown in this sandbox before they passed. */
+  shown: string[];
   /** 1 if the lesson was started before its objects were renamed, otherwise 2. */
   format: 1 | 2;
   /** When it started, in cluster time; "Show me" replaces no older object. 0 if unknown. */
@@ -120,12 +122,13 @@ export function lessonStatesIn(settings: Readonly<Record<string, string>>): [str
 }
 
 export function readLessonState(stored: unknown): LessonState {
-  const { owner, started, startPart, passed, format, since, cleared, setUp, ...rest } = fieldsOf(stored);
+  const { owner, started, startPart, passed, shown, format, since, cleared, setUp, ...rest } = fieldsOf(stored);
   return {
     owner: isText(owner) ? owner : undefined,
     started: started === true,
     startPart: isCount(startPart) ? startPart : undefined,
     passed: textSet(passed),
+    shown: textSet(shown),
     format: format === 2 ? 2 : 1,
     since: count(since),
     cleared: cleared === true,

@@ -10,11 +10,11 @@
     complete: boolean;
     paused: boolean;
     goToTasks: () => void;
-    showMe: () => void;
   }
 
-  let { session, view, complete, paused, goToTasks, showMe }: Props = $props();
+  let { session, view, complete, paused, goToTasks }: Props = $props();
   const step = $derived(view.steps[view.step]);
+  const isApplying = $derived(view.solution?.stage === 'applying');
 
   function reset() {
     const effect = view.assignment ? 'from the starter code' : 'in a new cluster';
@@ -45,15 +45,15 @@
     </button>
   {/if}
   <span class="more">
-    {#if view.solvable && step?.tasks.length}
+    {#if isApplying || (view.solvable && step?.tasks.length)}
       <button
         type="button"
         class="link-btn"
-        disabled={session.isBusy || complete}
-        title="Solve this step and list the commands used"
-        onclick={showMe}
+        disabled={!isApplying && (session.isBusy || complete)}
+        title={isApplying ? 'Stop applying the solution' : 'Read the solution of this step'}
+        onclick={() => (isApplying ? session.showMe?.stop() : session.showMe?.open())}
       >
-        {session.busy === 'show' ? 'Working…' : 'Show me'}
+        {isApplying ? 'Stop' : 'Show me'}
       </button>
     {/if}
     <button type="button" class="link-btn" disabled={session.isSwitching} onclick={reset}>Reset</button>

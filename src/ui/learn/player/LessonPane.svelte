@@ -101,13 +101,6 @@
     tasks?.scrollIntoView({ block: 'start' });
   }
 
-  async function showMe() {
-    const solving = position;
-    goToTasks();
-    await session.show();
-    if (position === solving) tasks?.scrollIntoView({ block: 'start' });
-  }
-
   /** Handles the links and buttons that markdown.ts puts into text, tasks and hints. */
   function onClick(event: MouseEvent) {
     const link = clickedLessonLink(event);
@@ -232,6 +225,11 @@
           <h4 tabindex="-1" bind:this={tasks} {@attach trackPosition}>Tasks</h4>
           {#key position}<Tasks {session} {view} {step} pins={pinsTask} {isBelow} />{/key}
         {/if}
+        {#if view.solution}
+          {#await import('./Solution.svelte') then { default: Solution }}
+            {#if view.solution}<Solution {session} {view} solution={view.solution} />{/if}
+          {/await}
+        {/if}
         {#if view.step === view.steps.length - 1}
           {const unfinished = $derived(view.steps.findIndex((each) => !tasksPassed(each)))}
           {#if view.state === 'done'}
@@ -282,7 +280,7 @@
         <button type="button" class="link-btn text-link" onclick={() => session.stopScript()}>Stop set-up</button>
       </p>
     {/if}
-    <LessonFooter {session} {view} {complete} {paused} {goToTasks} {showMe} />
+    <LessonFooter {session} {view} {complete} {paused} {goToTasks} />
   </div>
   {#if linked}
     {#await import('./LinkedStep.svelte') then { default: LinkedStep }}<LinkedStep bind:hash={linked} />{/await}

@@ -44,8 +44,10 @@
       >
         {session.revealed ? 'Hide the answers' : 'Reveal the answers'}
       </button>
-      {#if view.solvable}
-        <button type="button" class="btn" disabled={session.isBusy} onclick={() => session.show()}>Show me</button>
+      {#if view.solvable && step.tasks.some(({ state }) => state === 'open')}
+        <button type="button" class="btn" disabled={session.isBusy} onclick={() => session.showMe?.open()}>
+          Show me
+        </button>
       {/if}
     </div>
     <p>{next ? `Next: ${next.title}` : 'This is the last step.'}</p>

@@ -1,5 +1,6 @@
 <!--
-  The tasks of a step. Hints are shown one at a time on request; the first also appears after two failed attempts.
+  The tasks of a step. Hints are shown one at a time on request. The first, which is the check's message, also
+  appears after a failed attempt at that task; in a troubleshooting exercise, only after two.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -33,7 +34,9 @@
   // an answer field shows the check's message itself
   const messageOf = (task: TaskView) => (task.field || task.isInvalid ? '' : task.hint);
   const hintsOf = (task: TaskView) => [messageOf(task), ...task.tips].filter((hint) => hint !== '');
-  const shownOf = (task: TaskView) => opened[task.id] ?? (!task.field && task.tries >= attemptsBeforeHint ? 1 : 0);
+  const isHintDue = (task: TaskView) =>
+    !task.field && (task.tries >= attemptsBeforeHint || (task.isMissed && !view.isPractice));
+  const shownOf = (task: TaskView) => opened[task.id] ?? (isHintDue(task) ? 1 : 0);
 
   const firstOpen = $derived(step.tasks.find(({ state }) => state === 'open')?.id);
   /** Follows `firstOpen` with a delay, so that the learner sees a task pass. */
@@ -106,6 +109,7 @@
         {#if task.state === 'open'}
           <!-- Not a live region, because a check's message follows the cluster. -->
           <div>
+            {#if task.isMissed}<p class="hint" {@attach announceText}>Not solved yet.</p>{/if}
             {#each hints.slice(0, shown) as hint, i (i)}
               <!-- the check's message is plain text; the author's hints are sanitised HTML -->
               <p class="hint" dir="auto" {@attach announceText}>
@@ -123,20 +127,6 @@
     </li>
   {/each}
 </ul>
-
-{#if view.shown.length > 0 || view.showError}
-  <div class="shown text-secondary">
-    <p>{session.busy === 'show' ? 'Running the solution:' : 'Solution:'}</p>
-    <ol>
-      {#each view.shown as { why, what }, i (i)}
-        <li {@attach session.busy === 'show' ? announceText : undefined}>
-          {#if why}<span>{why}</span>{/if}<code translate="no">{what}</code>
-        </li>
-      {/each}
-    </ol>
-    {#if view.showError}<p class="error" role="alert">The solution stopped: {view.showError}</p>{/if}
-  </div>
-{/if}
 
 <style>
   /* Without a box of its own, the list lets a sticky item move along the whole text. */
@@ -229,22 +219,6 @@
 
   .link-btn {
     font-weight: 500;
-  }
-
-  .shown {
-    margin-top: 8px;
-  }
-
-  .shown li {
-    margin-top: 4px;
-  }
-
-  .shown span {
-    display: block;
-  }
-
-  .shown code {
-    overflow-wrap: anywhere;
   }
 
   .error {

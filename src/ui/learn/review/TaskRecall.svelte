@@ -38,17 +38,18 @@
       {#if task.hints.length > 0}<p class="kind">Hints</p>{/if}
       {#each task.hints as hint, i (i)}<p>{@html hint}</p>{/each}
       <p class="kind">One solution</p>
-      {#each task.actions as { why, what }, i (i)}
+      {#each task.actions as { why, files, command, instruction }, i (i)}
         {#if why}<p>{why}</p>{/if}
-        <pre class="mono" translate="no">{what}</pre>
+        {#each files as { name, text } (name)}
+          <details>
+            <summary translate="no">{name}</summary>
+            <pre class="mono" translate="no">{text}</pre>
+          </details>
+        {/each}
+        {#if command}<pre class="mono" translate="no">{command}</pre>{/if}
+        {#if instruction}<p>{instruction}</p>{/if}
       {:else}
         <p>The lesson has no commands for this task. Compare your answer with the text from the lesson.</p>
-      {/each}
-      {#each task.files as { name, text } (name)}
-        <details>
-          <summary translate="no">{name}</summary>
-          <pre class="mono" translate="no">{text}</pre>
-        </details>
       {/each}
     </section>
   {/if}

@@ -4,6 +4,7 @@ import type { Imports } from '../../../lessons/format/imported.ts';
 import type { Answer, LessonSummary, LessonView } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import type { RunHost } from '../../../lessons/runner/run.ts';
+import type { ShowMe } from '../../../lessons/runner/show-me.ts';
 
 export type { LessonSummary, LessonView, QuestionView, StepView } from '../../../lessons/render/view.ts';
 export type { RunHost };
@@ -16,8 +17,7 @@ export interface LessonRun {
   answer(question: string, choice: Answer): void;
   /** Submits the text of an answer field. */
   submit(task: string, answer: string): void;
-  /** Solves the step that is shown, and open ones before it. */
-  show(): Promise<void>;
+  readonly showMe: ShowMe;
   /** Runs the verify script of a scenario's current step. */
   verify?(): Promise<void>;
   /** Passes a stage of an assignment. */

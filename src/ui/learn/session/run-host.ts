@@ -5,6 +5,7 @@ import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { siteCourse } from '../../../cluster/storage/site/course.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
+import { scriptMode } from '../../../files/mode.ts';
 import type { LessonFile } from '../../../lessons/format/format.ts';
 import type { ShellIo } from '../../../shell/command.ts';
 import type { Features } from '../../state/features.ts';
@@ -21,15 +22,21 @@ export function scriptCommands(
   async function command(
     run: (kubectlModule: KubectlModule, io: ShellIo) => Promise<number>,
     files: readonly LessonFile[],
+    signal: AbortSignal | undefined,
   ) {
     const kubectlModule = await page.commands.loadKubectl();
     // lessons are untrusted: their scripts get no internet access
     const { web: _, fetchRegistry: __, ...io } = page.commands.kubectlIo();
-    return collect((printing) => run(kubectlModule, printing), { ...io, files: directoryFor(files) });
+    return collect((printing) => run(kubectlModule, printing), {
+      ...io,
+      signal,
+      hangup: signal,
+      files: directoryFor(files),
+    });
   }
   return {
-    kubectl: (args, files) => command((kubectlModule, io) => kubectlModule.runKubectl(args, io), files),
-    shell: (line, files) => command((kubectlModule, io) => kubectlModule.runShell(line, io), files),
+    kubectl: (args, files, signal) => command((kubectlModule, io) => kubectlModule.runKubectl(args, io), files, signal),
+    shell: (line, files, signal) => command((kubectlModule, io) => kubectlModule.runShell(line, io), files, signal),
   };
 }
 
@@ -53,7 +60,12 @@ export function createRunHost(
     recall: (key) => readStored<unknown>(key, undefined),
     // only the tab that runs the cluster stores progress
     keep: cluster.readOnly ? () => {} : writeStored,
-    put: ({ name, text }) => page.files.put(name, text),
+    put: async ({ name, text }) => {
+      if (page.files.get(name)?.text === text) return;
+      // Unlike the editor's write, this fails if storage is full, and keeps text that is in the editor only.
+      await page.files.forKubectl().write(name, text, { parents: true, ...scriptMode(text) });
+      page.files.show(name);
+    },
     now: pageNow,
     later: (milliseconds, callback) => dilatedClock.after(milliseconds, callback),
   };

@@ -53,8 +53,8 @@ export class LessonSession {
   problem = $state('');
   /** A step that the URL named and the lesson does not have. */
   unknownStep = $state('');
-  /** 'switch': the page is preparing another sandbox for the lesson, and will then load it. */
-  busy = $state<'' | 'show' | 'switch'>('');
+  /** The page is preparing another sandbox for the lesson, and will then load it. */
+  isSwitching = $state(false);
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
   revealed = $state(false);
@@ -81,11 +81,7 @@ export class LessonSession {
 
   /** The lesson is changing the cluster or the sandbox, so no other operation may start. */
   get isBusy(): boolean {
-    return this.busy !== '' || this.view?.state === 'loading';
-  }
-
-  get isSwitching(): boolean {
-    return this.busy === 'switch';
+    return this.isSwitching || this.view?.state === 'loading' || this.view?.solution?.stage === 'applying';
   }
 
   /** Opens a lesson. Unless its sandbox is this one, that reloads the page. */
@@ -223,7 +219,7 @@ export class LessonSession {
     if (place.kind === 'create') {
       if (!needsOffer) await this.createSandbox();
       // the pane now shows the offer, or why the sandbox could not be created
-      if (!isCancelled() && !this.busy) this.waiting = false;
+      if (!isCancelled() && !this.isSwitching) this.waiting = false;
     } else if (place.kind === 'ask' && intent !== 'continue') {
       this.resumption = place.resumption;
       this.waiting = false;
@@ -286,7 +282,8 @@ export class LessonSession {
     let shownStep: number | undefined;
     return run.subscribe((view) => {
       // a script may have changed the faults
-      if (!this.view || view.shown !== this.view.shown || view.state !== this.view.state) this.#page.faults.read();
+      if (!this.view || view.solution !== this.view.solution || view.state !== this.view.state)
+        this.#page.faults.read();
       this.view = view;
       this.panes.updateAssistance();
       if (view.step === shownStep) return;
@@ -362,7 +359,7 @@ export class LessonSession {
     const { lesson, plan } = this;
     if (!lesson || !plan || this.isSwitching) return;
     const generation = this.#generation;
-    this.busy = 'switch';
+    this.isSwitching = true;
     this.sandboxError = undefined;
     try {
       const sandbox = await prepare(lesson, plan);
@@ -371,7 +368,7 @@ export class LessonSession {
       this.#switchTo(sandbox, step);
     } catch (error) {
       if (generation !== this.#generation) return;
-      this.busy = '';
+      this.isSwitching = false;
       this.sandboxError = error;
     }
   }
@@ -383,7 +380,7 @@ export class LessonSession {
       this.close();
       return;
     }
-    this.busy = 'switch';
+    this.isSwitching = true;
     const generation = this.#generation;
     const isCancelled = () => generation !== this.#generation;
     // the current history entry names the lesson, so the Back button would switch again
@@ -417,12 +414,8 @@ export class LessonSession {
     this.#run?.submit(task, answer);
   }
 
-  async show(): Promise<void> {
-    const run = this.#run;
-    this.busy = 'show';
-    await run?.show();
-    this.#page.faults.read();
-    if (this.#run === run && this.busy === 'show') this.busy = '';
+  get showMe(): LessonRun['showMe'] | undefined {
+    return this.#run?.showMe;
   }
 
   /** Ends the run. With `exit`, also leaves the lesson column and updates the URL. */
@@ -432,7 +425,7 @@ export class LessonSession {
     this.#dispose = undefined;
     this.#run = undefined;
     this.#generation++;
-    this.busy = '';
+    this.isSwitching = false;
     this.#id = '';
     this.exam = '';
     this.unknownStep = '';

@@ -45,7 +45,7 @@ function open(files = new EditorFiles()) {
     faults: { seen: 0, read: () => void page.faults.seen++ },
     files,
   };
-  const runs: { id: string; host: RunHost; closed: boolean; ready: () => void }[] = [];
+  const runs: { id: string; host: RunHost; closed: boolean; ready(): void; show(change: object): void }[] = [];
   const catalog: LessonCatalog = {
     list: async () => [],
     read: async () => ({ lessons: [], errors: [] }),
@@ -65,10 +65,13 @@ function open(files = new EditorFiles()) {
           isPractice: id === 'exam',
           editorAssistance: id !== 'exam',
         };
-        const run = { id, host, closed: false, ready: () => resolve(lesson) };
+        let subscriber = (_: LessonView) => {};
+        const show = (change: object) => subscriber({ ...lesson.view, ...change });
+        const run = { id, host, closed: false, ready: () => resolve(lesson), show };
         const lesson: LessonRun = {
           view: view as unknown as LessonView,
           subscribe(callback) {
+            subscriber = callback;
             callback(this.view);
             return () => {};
           },
@@ -77,7 +80,7 @@ function open(files = new EditorFiles()) {
           },
           answer() {},
           submit() {},
-          show: async () => {},
+          showMe: {} as LessonRun['showMe'],
           close() {
             run.closed = true;
           },
@@ -126,7 +129,7 @@ test('faults are reread when a lesson opens, and after Show me', async () => {
   await vi.advanceTimersByTimeAsync(0);
   expect(page.faults.seen).toBeGreaterThan(0);
   page.faults.seen = 0;
-  await session.show();
+  runs[0]?.show({ solution: { stage: 'applied' } });
   expect(page.faults.seen).toBe(1);
   session.close();
 });
