@@ -1,11 +1,13 @@
-// The teacher's board: each student's latest progress file, as text.
+// The teacher's board: the merge of each student's reports, as text.
 //
-// Invariants: only the holder of a row's key, which the student's browser generates, can change it; the number, size
-// and update rate of rows are limited; only the teacher can read them.
+// Invariants: only the holder of a row's key, which the student's browser generates, can change it; a report takes
+// nothing away from a row; a row has one name; the number, size and update rate of rows are limited; only the teacher
+// can read them.
 
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../env/clock.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { nameKey } from '../../lib/person-name.ts';
+import { mergeReports, parseReport } from './report.ts';
 
 export interface Row {
   /** Reveals nothing about the key. */
@@ -29,9 +31,9 @@ interface TrackedRow extends Row {
   from?: string;
 }
 
-export type SubmitResult = 'accepted' | 'rate limited' | 'full' | 'banned' | 'invalid';
+export type SubmitResult = 'accepted' | 'rate limited' | 'full' | 'banned' | 'invalid' | 'too large';
 
-/** In characters. Solving every task of 90 lessons with "Show me" takes about half of it. */
+/** In characters. Solving every task of 90 lessons with "Show me" takes about two thirds of it. */
 export const maxRowLength = 64_000;
 const maxMergedRowLength = 2 * maxRowLength;
 const maxRows = 400;
@@ -42,24 +44,6 @@ const minUpdateInterval = 1000;
 
 const idLength = 16;
 const idOf = (key: string): string => createHash('sha256').update(key).digest('base64url').slice(0, idLength);
-
-/** Undefined unless the text is a progress file. */
-export function parseReport(text: string): { lessons: object } | undefined {
-  try {
-    const report = JSON.parse(text);
-    if (report.drydock !== 'progress') return undefined;
-    return { ...report, lessons: isObject(report.lessons) ? report.lessons : {} };
-  } catch {
-    return undefined;
-  }
-}
-
-/** Keeps the lessons that a report omits, such as those of a collection that the student has switched from. */
-function withEarlierLessons(text: string, earlier: string): string {
-  const report = parseReport(text);
-  const merged = JSON.stringify({ ...report, lessons: { ...parseReport(earlier)?.lessons, ...report?.lessons } });
-  return merged.length > maxMergedRowLength ? text : merged;
-}
 
 export class Board {
   readonly #clock: Clock;
@@ -78,25 +62,41 @@ export class Board {
 
   /** `from`: the sender's address. */
   put(key: string, text: string, from: string): SubmitResult {
-    const id = idOf(key);
+    if (text.length > maxRowLength) return 'too large';
+    const report = parseReport(text);
+    if (!report) return 'invalid';
+    const id = this.#rowId(key, report.name);
     const updatedAt = this.#clock.now();
     if (this.#banned.has(id)) return 'banned';
     const known = this.#rows.get(id);
     // a stored time may be in the future if the clock was set back
     if (known && Math.abs(updatedAt - known.updatedAt) < minUpdateInterval) return 'rate limited';
-    if (text.length > maxRowLength || !parseReport(text)) return 'invalid';
     if (!known) {
       const rowsFromAddress = [...this.#rows.values()].filter((row) => row.from === from).length;
       if (this.#rows.size >= maxRows || rowsFromAddress >= maxRowsPerAddress) return 'full';
     }
-    const row = { id, text: known ? withEarlierLessons(text, known.text) : text, updatedAt };
+    const earlier = known && parseReport(known.text);
+    const row = { id, text: JSON.stringify(earlier ? mergeReports(earlier, report) : report), updatedAt };
+    if (row.text.length > maxMergedRowLength) return 'too large';
     this.#rows.set(id, { ...row, from });
     this.#store.save(row);
     this.#notify(id);
     return 'accepted';
   }
 
-  /** Removes a row and blocks its key. */
+  /**
+   * Another name under the same key is either a correction or the next student at a shared browser. Only the teacher can
+   * tell which, so it gets a row of its own.
+   */
+  #rowId(key: string, name: string): string {
+    const firstId = idOf(key);
+    const renamedId = idOf(JSON.stringify([key, nameKey(name)]));
+    if (this.#rows.has(renamedId) || this.#banned.has(renamedId)) return renamedId;
+    const first = parseReport(this.#rows.get(firstId)?.text ?? '');
+    return first && nameKey(first.name) !== nameKey(name) ? renamedId : firstId;
+  }
+
+  /** Removes a row and blocks its updates. */
   ban(id: string): void {
     if (!this.#rows.delete(id)) return;
     this.#banned.add(id);

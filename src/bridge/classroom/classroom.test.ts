@@ -46,8 +46,8 @@ test('the board streams existing rows and each change', async () => {
   const { id, ...row } = await next();
   expect(row).toEqual({ text: progress('ada'), age: 2000 });
   const later = next();
-  expect(await send('ada', progress('Ada L'))).toBe(204);
-  expect(await later).toEqual({ id, text: progress('Ada L'), age: 0 });
+  expect(await send('ada', progress('Ada'))).toBe(204);
+  expect(await later).toEqual({ id, text: progress('Ada'), age: 0 });
 });
 
 test("only a row's student can change it, and only the teacher can read the board", async () => {
@@ -72,8 +72,8 @@ test("only a row's student can change it, and only the teacher can read the boar
 test('submissions are validated and limited', async () => {
   const { request, send, pass } = open();
   expect(await send('ada', progress('ada'), { code: 'abd' })).toBe(403);
-  expect(await send('ada', progress('a'.repeat(maxRowLength)))).toBe(400);
-  expect(await send('ada', progress('a'.repeat(5 * maxRowLength)))).toBe(400);
+  expect(await send('ada', progress('a'.repeat(maxRowLength)))).toBe(413);
+  expect(await send('ada', progress('a'.repeat(5 * maxRowLength)))).toBe(413);
   expect(await send('ada', 'null')).toBe(400);
   expect((await request('POST', { code: 'abc', key: 'short', progress: progress('') })).status).toBe(400);
   expect([await send('ada'), await send('ada')]).toEqual([204, 429]);

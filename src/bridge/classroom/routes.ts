@@ -7,7 +7,7 @@
 // Invariants: the class code only allows submitting; everything else requires the teacher's secret. A slow reader gets
 // the latest state of each row and blocks nobody.
 
-import { limitRequestBody } from 'srvx/body-limit';
+import { BodyTooLargeError, limitRequestBody } from 'srvx/body-limit';
 import { type Clock, every } from '../../env/clock.ts';
 import { sameSecret } from '../site/browser-auth.ts';
 import type { Route } from '../site/routes.ts';
@@ -28,7 +28,8 @@ export interface ClassOptions extends ClassSecrets {
 }
 
 const errorResponses: Record<Exclude<SubmitResult, 'accepted'>, [status: number, why: string]> = {
-  invalid: [400, 'the progress file is invalid or too large'],
+  invalid: [400, 'the report is not a progress file'],
+  'too large': [413, 'your progress is too large for the board, so hand in a progress file instead'],
   banned: [410, 'your teacher removed you from the board'],
   'rate limited': [429, 'too many requests: the limit is one per second'],
   full: [503, 'the board is full'],
@@ -46,7 +47,8 @@ export function classRoute({ code, board: secret, clock, store, links }: ClassOp
   async function submit(request: Request): Promise<Response> {
     const sent: unknown = await limitRequestBody(request, maxBodyBytes)
       .json()
-      .catch(() => undefined);
+      .catch((error: unknown) => (error instanceof BodyTooLargeError ? error : undefined));
+    if (sent instanceof BodyTooLargeError) return respond(...errorResponses['too large']);
     const { code: given, key, progress } = (sent ?? {}) as Record<string, unknown>;
     if (
       typeof given !== 'string' ||

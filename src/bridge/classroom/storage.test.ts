@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,9 +30,9 @@ function start(isNew = false) {
         .map(({ name }) => name)
         .sort(),
     firstFile: () => join(directory, `${board.ids()[0]}.json`),
-    send(name: string, lessons = {}, elapsed = 1000) {
+    send(name: string, lessons = {}, elapsed = 1000, key = name) {
       now += elapsed;
-      return board.put(name, JSON.stringify({ drydock: 'progress', name, lessons }), '192.0.2.1');
+      return board.put(key, JSON.stringify({ drydock: 'progress', name, lessons }), '192.0.2.1');
     },
   };
 }
@@ -49,10 +50,50 @@ test('links of an earlier release, rows and removals survive a restart, in priva
   expectPrivateFile(second.firstFile());
 });
 
-test('a report that omits a lesson keeps it, and a reset lesson is updated', () => {
-  start().send('Ada', { a: { passed: ['x'] }, b: { passed: ['y'] } });
-  start().send('Ada', { b: { passed: [] } });
-  expect(start().reports()[0].lessons).toEqual({ a: { passed: ['x'] }, b: { passed: [] } });
+test('an emptier report takes nothing away from a row that an earlier release stored', () => {
+  const lessons = {
+    a: { passed: ['x'] },
+    b: { passed: ['x', 'y'], helped: ['y'], began: 5, ended: 6, answers: { '1.1': 2 } },
+  };
+  const id = createHash('sha256').update('Ada').digest('base64url').slice(0, 16);
+  const row = { format: 1, updatedAt: 0, progress: { drydock: 'progress', name: 'Ada', student: 'x7', lessons } };
+  writeFileSync(join(start().directory, `${id}.json`), JSON.stringify(row));
+  start().send('Ada', { b: { passed: [], began: 9, answers: { '1.1': 0 }, answered: { '1.1': 10 } } });
+  expect(start().reports()).toMatchObject([row.progress]);
+  start().send('Ada', { b: { passed: ['y'], began: 9, ended: 11 } });
+  expect(start().reports()[0].lessons.b).toMatchObject({ passed: ['x', 'y'], helped: [], began: 5, ended: 11 });
+});
+
+test('another name under the same key gets its own row, which outlasts the removal of the first', () => {
+  const send = (name: string, task: string) => start().send(name, { a: { passed: [task] } }, 1000, 'key');
+  const passed = () =>
+    Object.fromEntries(
+      start()
+        .reports()
+        .map(({ name, lessons }) => [name, lessons.a.passed]),
+    );
+  send('Ada', 'x');
+  const [first = ''] = start().board.ids();
+  send('Bo', 'y');
+  send('ada', 'z');
+  expect(passed()).toEqual({ ada: ['x', 'z'], Bo: ['y'] });
+  start().board.ban(first);
+  expect([send('Ada', 'w'), send('Bo', 'w')]).toEqual(['banned', 'accepted']);
+  expect(passed()).toEqual({ Bo: ['w', 'y'] });
+});
+
+test('two imported lessons that had the same ID in turn stay apart', () => {
+  const pods = { passed: ['x'], title: 'Pods', source: 'a' };
+  const jobs = { passed: ['y'], title: 'Jobs', source: 'b' };
+  for (const lesson of [pods, jobs, jobs]) start().send('Ada', { '~lab': lesson });
+  expect(start().reports()[0].lessons).toMatchObject({ '~lab': jobs, '~lab~a': pods });
+});
+
+test('a report that would overfill its row is refused, and the row is kept', () => {
+  const { send, reports } = start();
+  const results = ['a', 'b', 'c'].map((id) => send('Ada', { [id]: { passed: ['x'.repeat(60_000)] } }));
+  expect(results).toEqual(['accepted', 'accepted', 'too large']);
+  expect(Object.keys(reports()[0].lessons)).toEqual(['a', 'b']);
 });
 
 test.each(['', 'null', '{"format":1,"prog', '{"code":"../x","board":"y"}'])('damaged files are kept: %j', (damage) => {

@@ -11,7 +11,8 @@ import { messageOf } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { secret } from '../site/browser-auth.ts';
-import { type BoardStore, parseReport, type StoredRow } from './board.ts';
+import type { BoardStore, StoredRow } from './board.ts';
+import { parseReport } from './report.ts';
 import type { ClassSecrets } from './routes.ts';
 
 const format = 1;
