@@ -106,7 +106,7 @@ const commands: Command[] = [
       int('jobs', 'Files to grade in parallel (default: the number of cores, up to 4)'),
       int('timeout', 'Fail a stage that completes no seed for this many seconds', { default: '120' }),
       int('points', 'For gradescope: the points for each stage', { default: '1' }),
-      text('visibility', 'For gradescope: visible, after_due_date, after_published or hidden', { default: 'visible' }),
+      text('visibility', 'For gradescope: visible, after_due_date or after_published', { default: 'visible' }),
     ],
     notes: [
       'Exit code: 0 if every stage passed, 1 if the command could not run, 2 if a stage failed, 3 if a file was not graded.',

@@ -5,7 +5,8 @@ import type { Entry, StageGrade } from '../lessons/assignment-grading/entries.ts
 import { formatScores } from '../lessons/assignment-grading/outcome.ts';
 import { version } from '../lib/version.ts';
 
-export const visibilities = ['visible', 'after_due_date', 'after_published', 'hidden'];
+/** Not `hidden`: Gradescope still shows the total, so the specification reserves it for tests without points. */
+export const visibilities = ['visible', 'after_due_date', 'after_published'];
 
 export interface GradescopeOptions {
   assignment: string;

@@ -108,6 +108,7 @@ test('a program has neither Node’s modules nor its globals', slow, () => {
 test.each([
   ['grade -o gradescope .', 'needs --assignment'],
   ['grade -o gradescope --assignment=operator missing', 'missing: no such file'],
+  ['grade -o gradescope --assignment=operator --visibility=hidden .', '--visibility must be one of'],
   ['grade --points=2 .', '--points needs --output=gradescope'],
   ['grade .', 'found no .ts files'],
   ['grade ', 'an argument is empty'],
