@@ -8,7 +8,7 @@ import { writeProgress } from '../../../lessons/progress/progress-file.ts';
 import { progressKey } from '../../../lessons/render/view.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../../state/local-storage.ts';
-import { pageNow, repeat } from '../../state/page-time.ts';
+import { later, pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSummary } from '../session/catalog.ts';
 import { workOf } from '../session/progress.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
@@ -30,6 +30,8 @@ const pollIntervalMs = 2000;
 const heartbeatMs = 60_000;
 /** The delay after a failed report. */
 const retryDelayMs = 10_000;
+/** A computer that is asleep or has left the network does not refuse the request. */
+const timeoutMs = 15_000;
 const statuses = { forbidden: 403, gone: 410, tooManyRequests: 429 };
 /** The responses that end the membership. */
 const finalStatuses = new Set([statuses.forbidden, statuses.gone]);
@@ -102,10 +104,13 @@ export class ClassLink {
     if (state === this.#sent.state && now - this.#sent.at < heartbeatMs) return;
     const progress = writeProgress(member.name, new Date(now), await this.#lessons(), workOf, studentId());
     const { code, key } = member;
+    const timeout = new AbortController();
+    const cancelTimeout = later(timeoutMs, () => timeout.abort());
     const response = await fetch('./class', {
       method: 'POST',
       body: JSON.stringify({ code, key, progress }),
-    });
+      signal: timeout.signal,
+    }).finally(cancelTimeout);
     if (response.ok) this.#sent = { state, at: now };
     // Being rate-limited is not an error: another tab of this browser has just reported.
     const errorMessage =

@@ -23,3 +23,20 @@ test.each([
   await vi.advanceTimersByTimeAsync(5000);
   expect([fetch.mock.calls.length, link.member?.name]).toEqual([reports, member]);
 });
+
+test('a server that never responds is reported, until a report arrives', async () => {
+  stubBrowser();
+  const fetch = vi.fn(async () => new Response(null, { status: 204 }));
+  const hang = (_: string, { signal }: RequestInit) =>
+    new Promise((_, reject) => signal?.addEventListener('abort', reject));
+  vi.stubGlobal('fetch', hang).stubGlobal('addEventListener', () => {});
+  const { ClassLink } = await import('./class-link.svelte.ts');
+  vi.useFakeTimers();
+  const link = new ClassLink(async () => []);
+  link.join('code', 'Ada');
+  await vi.advanceTimersByTimeAsync(16_000);
+  expect(link.errorMessage).toContain('not responding');
+  vi.stubGlobal('fetch', fetch);
+  await vi.advanceTimersByTimeAsync(12_000);
+  expect([fetch.mock.calls.length, link.errorMessage]).toEqual([1, '']);
+});

@@ -8,6 +8,7 @@
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { later } from '../../state/page-time.ts';
+  import ReportFailure from '../classroom/ReportFailure.svelte';
   import StepText from '../content/StepText.svelte';
   import { keysFor } from '../session/commands.ts';
   import { parseHash } from '../session/lesson-url.ts';
@@ -165,6 +166,7 @@
 {:else}
   <div class={['lesson sized', { large: presenter.on, pins: pinsTask || isPredicting }]}>
     <LessonHeader {session} {view} {presenter} />
+    <ReportFailure {session} />
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <section
       class="body scroll fill-height"
