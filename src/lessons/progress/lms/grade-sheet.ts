@@ -3,7 +3,7 @@
 import type { Entry } from '../../assignment-grading/entries.ts';
 import { stagesPassed } from '../../assignment-grading/grading.ts';
 import type { LessonSummary } from '../../render/view.ts';
-import type { ClassStudent } from '../class-list.ts';
+import { type ClassStudent, sharedIdWarning, warningsOf } from '../class-list.ts';
 
 export interface GradeColumn {
   id: string;
@@ -17,8 +17,10 @@ export interface GradeRow {
   name: string;
   /** Tells rows with the same name apart. */
   label: string;
-  /** The submission files that carry this name. Their paths may show who really handed them in. */
+  /** Their paths may show who really handed them in. */
   files?: string[];
+  /** What the teacher should know before exporting the row. */
+  warnings?: string[];
   /** By column ID. Missing if the student has not begun. */
   grades: Map<string, number>;
 }
@@ -30,8 +32,8 @@ export interface GradeSheet {
 
 export const maxGrade = 100;
 
-/** The name is part of the key, because students in a lab may share a browser. */
-const keyOf = (name: string, browser: string) => JSON.stringify([name, browser]);
+/** The name is part of the key, because two students can share an ID of an earlier release. */
+const keyOf = (name: string, studentId: string) => JSON.stringify([name, studentId]);
 
 const temporaryPrefix = 'file:';
 
@@ -52,8 +54,8 @@ function rowIn(rows: Map<string, GradeRow>, identity: Omit<GradeRow, 'grades'>):
   return row;
 }
 
-/** Files of early releases have no browser ID. The time of the first lesson stands in for it. */
-function browserOf({ studentId, startTimes, saved }: ClassStudent): string {
+/** Files of early releases have no student ID. The time of the first lesson stands in for it. */
+function lastingIdOf({ studentId, startTimes, saved }: ClassStudent): string {
   if (studentId) return studentId;
   return startTimes.length > 0 ? String(Math.min(...startTimes)) : saved;
 }
@@ -68,7 +70,9 @@ export function progressSheet(
   const papers = new Map<string, GradeColumn>();
   for (const student of students) {
     const { typedName: name, name: label, results, examScores = [] } = student;
-    const { grades } = rowIn(rows, { key: keyOf(name, browserOf(student)), name, label });
+    const key = keyOf(name, lastingIdOf(student));
+    const files = student.files.map(({ path }) => path);
+    const { grades } = rowIn(rows, { key, name, label, files, warnings: warningsOf(student) });
     for (const [id, { passed, helped, tasks }] of Object.entries(results)) {
       const counted = countShown ? passed : passed - helped;
       if (tasks > 0) keepBest(grades, id, wholePercent((maxGrade * counted) / tasks));
@@ -84,10 +88,13 @@ export function progressSheet(
   return { columns: [...begun.map(({ id, title }) => ({ id, title })), ...paperColumns], rows: allRows };
 }
 
-/** Without a browser ID, a file stands for itself. Files that were opened one by one may have the same path. */
+/** Without a student ID, a file stands for itself. Files that were opened one by one may have the same path. */
 function submissionIdentity(entry: Entry, entries: readonly Entry[]): Omit<GradeRow, 'grades'> {
   const { name, studentId, file, assignment } = entry;
-  if (studentId) return { key: keyOf(name, studentId), name, label: `${name} (${studentId})` };
+  if (studentId) {
+    const warnings = [sharedIdWarning(entry, entries)].filter(Boolean);
+    return { key: keyOf(name, studentId), name, label: `${name} (${studentId})`, warnings };
+  }
   const samePath = entries.filter(
     (other) => !other.studentId && other.name === name && other.file === file && other.assignment === assignment,
   );
@@ -102,9 +109,9 @@ export function submissionSheet(entries: readonly Entry[]): GradeSheet {
   const rows = new Map<string, GradeRow>();
   const assignments = new Set<string>();
   for (const entry of entries) {
-    const { name, file, assignment, grades } = entry;
+    const { file, assignment, grades } = entry;
     const row = rowIn(rows, submissionIdentity(entry, entries));
-    if (name) row.files = [...new Set(row.files).add(file)];
+    row.files = [...new Set(row.files).add(file)];
     if (!grades?.length) continue;
     assignments.add(assignment);
     keepBest(row.grades, assignment, wholePercent((maxGrade * stagesPassed(grades)) / grades.length));

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { matchNames } from './match-names.ts';
+import type { RosterEntry } from './roster.ts';
 
 const roster = [
   { name: 'Lovelace, Ada', id: '1' },
@@ -99,4 +100,38 @@ test('two spellings of one student in the roster are not a tie', () => {
   const row = { key: 'a', name: 'Alex Kim', label: 'Alex Kim', grades: new Map() };
   const students = ['Alexander Kim', 'Kim, Alexander'].map((name) => ({ name, id: '7' }));
   expect(matchNames([row], new Map([['a', '7']]), students).has('a')).toBe(false);
+});
+
+const canvasRoster = [
+  { name: 'Lovelace, Ada', id: 's1', canvasId: '12' },
+  { name: 'Li, Wei', id: 's2', canvasId: '13' },
+  { name: 'Li, Wei', id: 's3', canvasId: '14' },
+];
+
+function matchFiles(name: string, files: string[], students: RosterEntry[], id?: string) {
+  const row = { key: 'a', name, label: name, files, grades: new Map() };
+  const found = matchNames([row], new Map(id ? [['a', id]] : []), students).get('a');
+  return found?.kind === 'certain' ? found.id : found?.candidates.map((entry) => entry.id);
+}
+
+test.each<[string, RosterEntry[], string | string[]]>([
+  ['submissions/lovelaceada_12_345_replicaset-1.ts', canvasRoster, 's1'],
+  ['liwei_LATE_14_13_lab_1_2_replicaset.ts', canvasRoster, 's3'],
+  ['liwei_99_13_replicaset.ts', canvasRoster, []],
+  ['anon_12_345_replicaset.ts', canvasRoster, []],
+  ['garcíajosé_2_345_replicaset.ts', roster, 'jg@x'],
+  ['liwei_3_345_replicaset.ts', roster, '3'],
+  ['liwei_77_345_replicaset.ts', roster, ['2', '3']],
+  ['Ada Lovelace_13_assignsubmission_file/replicaset.ts', canvasRoster, 's1'],
+  ['Ada Lovelace_2_assignsubmission_file_replicaset.ts', roster, '1'],
+])('the student who handed in %s is found', (file, students, expected) => {
+  expect(matchFiles(file, [file], students)).toEqual(expected);
+});
+
+test('a file name tells namesakes apart, and exposes a typed name that is another student’s', () => {
+  const files = ['liwei_14_345_progress.json'];
+  expect(matchFiles('Wei Li', files, canvasRoster)).toBe('s3');
+  expect(matchFiles('Ada Lovelace', files, canvasRoster)).toEqual(['s3', 's1']);
+  expect(matchFiles('Ada Lovelace', files, canvasRoster, 's1')).toEqual(['s3']);
+  expect(matchFiles('Ada Lovelace', files, canvasRoster, 's3')).toBeUndefined();
 });

@@ -1,8 +1,10 @@
-// Matches the names that students typed to a roster. Whatever is not certain is left to the teacher.
+// Matches rows to a roster, by the names of their files and those that students typed. Whatever is not certain is left to the teacher.
 
 import type { GradeRow } from './grade-sheet.ts';
 import { comparableId } from './lms-csv.ts';
+import { comparableName, looseWords } from './name-words.ts';
 import type { RosterEntry } from './roster.ts';
+import { uploaderFinder } from './uploader.ts';
 
 export type Match =
   | { kind: 'certain'; id: string }
@@ -12,23 +14,7 @@ export type Match =
   | { kind: 'contradicted'; reason: string; candidates: RosterEntry[] };
 
 const maxSimilar = 3;
-
-const wordsOf = (name: string): string[] =>
-  name
-    .normalize('NFKC')
-    .toLowerCase()
-    .replaceAll('’', "'")
-    .split(/[\s,]+/)
-    .filter(Boolean);
-
-/** Ignores case, spacing and the order of words, so that "Lovelace, Ada" equals "ada lovelace". */
-const comparableName = (name: string) => wordsOf(name).sort().join(' ');
-
-/** For suggestions only: also ignores accents and punctuation. */
-function looseWords(name: string): string[] {
-  const plain = name.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
-  return plain.match(/[\p{L}\p{N}]+/gu) ?? [];
-}
+const otherUploader = 'By its file names, another student handed this in.';
 
 const isInitial = (word: string) => /^\p{Ll}$/u.test(word);
 
@@ -63,9 +49,13 @@ export function matchNames(
     return indexed.filter((each) => each.name === name || comparableId(each.entry.id) === id).map(({ entry }) => entry);
   }
 
+  const uploadersOf = uploaderFinder(roster);
+  const uploaders = ({ files = [] }: GradeRow) => [...new Set(files.flatMap(uploadersOf))];
+
   const open = rows.filter(({ key }) => !ids.has(key)).map((row) => ({ row, exact: exactEntries(row.name) }));
   const assigned = rows.flatMap(({ key }) => ids.get(key) ?? []);
-  const claimed = [...assigned, ...open.flatMap(({ exact }) => exact.map(({ id }) => id))].map(comparableId);
+  const wanted = open.flatMap(({ row, exact }) => [...new Set([...exact, ...uploaders(row)])].map(({ id }) => id));
+  const claimed = [...assigned, ...wanted].map(comparableId);
 
   /** The most similar entries. Those that no other row has come first. */
   function similarEntries(typed: string): RosterEntry[] {
@@ -77,21 +67,33 @@ export function matchNames(
       .slice(0, maxSimilar);
   }
 
-  function matchOf(name: string, exact: RosterEntry[]): Match {
+  function matchOf(row: GradeRow, named: RosterEntry[]): Match {
+    const { name } = row;
+    const uploaded = uploaders(row);
+    if (named.length > 0 && uploaded.some((entry) => !named.includes(entry))) {
+      const candidates = [...new Set([...uploaded, ...named])].filter(({ id }) => id !== '');
+      return { kind: 'open', reason: otherUploader, candidates };
+    }
+    const exact = uploaded.length > 0 ? uploaded : named;
     const [entry] = exact;
     const candidates = exact.filter(({ id }) => id !== '');
     if (!entry) return { kind: 'open', reason: 'This name is not in the roster.', candidates: similarEntries(name) };
-    if (exact.length > 1) return { kind: 'open', reason: 'Several students in the roster have this name.', candidates };
+    if (exact.length > 1) return { kind: 'open', reason: 'Several students in the roster match.', candidates };
     if (entry.id === '') return { kind: 'open', reason: 'The roster has no ID for this student.', candidates };
-    // This is either one student with two browsers, or someone who typed another's name.
+    // This is either one student with two browsers, or someone who typed another's name. The LMS knows who uploaded.
     const isContested = claimed.filter((id) => id === comparableId(entry.id)).length > 1;
-    if (isContested) return { kind: 'open', reason: 'Another row matches the same student.', candidates };
+    if (isContested && uploaded.length === 0)
+      return { kind: 'open', reason: 'Another row matches the same student.', candidates };
     return { kind: 'certain', id: entry.id };
   }
 
   /** A stored ID may come from another course, and belong to someone else here. */
-  function contradictionOf(name: string, id: string): Match | undefined {
+  function contradictionOf(row: GradeRow, id: string): Match | undefined {
+    const { name } = row;
     const hasId = (entry: RosterEntry) => comparableId(entry.id) === comparableId(id);
+    const uploaded = uploaders(row).filter((entry) => entry.id !== '');
+    if (uploaded.some(hasId)) return undefined;
+    if (uploaded.length > 0) return { kind: 'contradicted', reason: otherUploader, candidates: uploaded };
     const exact = exactEntries(name).filter((entry) => entry.id !== '');
     if (exact.some(hasId)) return undefined;
     if (exact.length > 0)
@@ -106,11 +108,11 @@ export function matchNames(
     return { kind: 'contradicted', reason, candidates: similarEntries(name).filter((entry) => !hasId(entry)) };
   }
 
-  const matches = new Map(open.map(({ row, exact }) => [row.key, matchOf(row.name, exact)]));
-  for (const { key, name } of rows) {
-    const id = ids.get(key);
-    const contradiction = id && contradictionOf(name, id);
-    if (contradiction) matches.set(key, contradiction);
+  const matches = new Map(open.map(({ row, exact }) => [row.key, matchOf(row, exact)]));
+  for (const row of rows) {
+    const id = ids.get(row.key);
+    const contradiction = id && contradictionOf(row, id);
+    if (contradiction) matches.set(row.key, contradiction);
   }
   return matches;
 }

@@ -15,8 +15,8 @@ test('a Canvas gradebook gives its students, and leaves the kind of ID to the te
   );
   expect(roster.suggested).toEqual({ name: 0 });
   expect(rosterEntries(roster, { name: 0, id: 2 })).toEqual([
-    { name: 'Lovelace, Ada', id: '00123' },
-    { name: 'Points Possible', id: '00124' },
+    { name: 'Lovelace, Ada', id: '00123', canvasId: '7' },
+    { name: 'Points Possible', id: '00124', canvasId: '8' },
   ]);
 });
 
@@ -25,6 +25,8 @@ test.each([
   ['semicolons and a title', 'Course 101, autumn\n\nFirst name;Surname;ID number\n Ada ;Lovelace;00123\n;;\n'],
   ['a text formula', 'Name,ID\nAda Lovelace,"=""00123"""\n'],
   ['invisible characters', 'Name,ID\nAda\u00a0Lovelace,\u200b00123\n'],
+  ['a total', 'Name,ID\nAda Lovelace,00123\nTotal,1\n'],
+  ['summaries in the ID column', 'ID,Name,Quiz\n00123,Ada Lovelace,7\n,,\nTotal:,1 students,\n,Overall average,7.0\n'],
   ['a repeated row', 'Name\tID\nAda Lovelace\t00123\nAda Lovelace\t00123'],
 ])('%s', (_, text) => {
   const roster = parseRoster(text);
@@ -51,4 +53,9 @@ test.each([
 test('a legacy encoding is read, with a warning', async () => {
   const roster = await readRoster(new Blob([Buffer.from('Name,ID\r\nJosé,1\r\n', 'latin1')]));
   expect(roster).toMatchObject({ rows: [['José', '1']], warning: expect.stringContaining('not UTF-8') });
+});
+
+test('a summary is named, and a student is not taken for one', () => {
+  expect(parseRoster('Name,ID\nAda,1\nTotal,\n').warning).toContain('“Total”');
+  expect(parseRoster('Last name,First name,ID\nLi,Ada,1\nSum,Wei,2\n').rows).toHaveLength(2);
 });

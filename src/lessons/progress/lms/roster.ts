@@ -2,6 +2,7 @@
 
 import Papa from 'papaparse';
 import { decodeDocument } from '../../../lib/encoding/document.ts';
+import { isFromCanvas } from './target.ts';
 
 export interface Roster {
   /** A label for each column. */
@@ -25,6 +26,8 @@ export interface RosterEntry {
   name: string;
   /** '' if the cell is empty. */
   id: string;
+  /** Canvas's own ID, if the roster is from Canvas. */
+  canvasId?: string;
 }
 
 const maxBytes = 10_000_000;
@@ -39,6 +42,11 @@ const firstNameHeader = /^(first|given|fore)names?$/;
 const lastNameHeader = /^(last|family|sur)name$/;
 const idHeader = /^((sis)?(student|user|login)?id(number)?|studentnumber|username|email(address)?)$/;
 
+// These match the cells of a summary below the students, such as "Total", "25 students" and "71.5%".
+const summaryLabel =
+  /^((grand|sub|overall|class) ?)?(totals?|sum|average|mean|count)( students)?[\s\d:()]*(students\)?)?$/i;
+const summaryValue = /^[\d.,%\s-]*(students)?$/i;
+
 /** Spreadsheet exports keep the zeros of 00123 by writing ="00123". */
 const textFormula = /^="(.*)"$/;
 const invisibleCharacter = /[\u200b\u2060\ufeff]/g;
@@ -49,6 +57,12 @@ function cleanCell(cell: string): string {
 }
 
 const filledCells = (row: readonly string[]) => row.filter(Boolean).length;
+
+/** A student whose first or last name is such a label has more text in the row. */
+function isSummary(row: readonly string[]): boolean {
+  const [label = '', ...values] = row.filter(Boolean);
+  return summaryLabel.test(label) && values.every((value) => summaryValue.test(value));
+}
 
 function parse(text: string, delimiter: string) {
   const { data, errors } = Papa.parse<string[]>(text, { delimiter, newline: '\n' });
@@ -90,9 +104,12 @@ export function parseRoster(text: string): Roster {
 
   // An unknown first row may be a header in another language, or a student.
   const body = rows.slice(known >= 0 ? start + 1 : start).filter((row) => filledCells(row) > 0);
+  const summaries = body.splice(body.findLastIndex((row) => !isSummary(row)) + 1);
+  const labels = summaries.map((row) => `“${row.find(Boolean)}”`);
+  const warning = labels.length > 0 ? `Read as a summary, and not as a student: ${labels.join(', ')}.` : '';
   if (body.length === 0) throw new Error('It has a header, but no students.');
   const headers = header.map((label, index) => label || `Column ${index + 1}`);
-  return { headers, rows: body, suggested: suggestColumns(header), warning: '' };
+  return { headers, rows: body, suggested: suggestColumns(header), warning };
 }
 
 export async function readRoster(file: Blob): Promise<Roster> {
@@ -100,16 +117,20 @@ export async function readRoster(file: Blob): Promise<Roster> {
   const decoded = await decodeDocument(new Uint8Array(await file.arrayBuffer()));
   if (!decoded) throw new Error('It is not a text file. Export or save it as CSV.');
   const { text, codePage } = decoded;
+  const roster = parseRoster(text);
   const warning = codePage
     ? `The file is not UTF-8, and was read as ${codePage}. If names look wrong, save it as CSV UTF-8.`
     : '';
-  return { ...parseRoster(text), warning };
+  return { ...roster, warning: `${warning} ${roster.warning}`.trim() };
 }
 
-export function rosterEntries({ rows }: Roster, columns: RosterColumns): RosterEntry[] {
+export function rosterEntries({ headers, rows }: Roster, columns: RosterColumns): RosterEntry[] {
+  const canvasColumn = isFromCanvas(headers) ? headers.indexOf('ID') : -1;
   const entries = rows.map((row) => {
     const lastName = columns.lastName === undefined ? '' : (row[columns.lastName] ?? '');
-    return { name: `${row[columns.name] ?? ''} ${lastName}`.trim(), id: row[columns.id] ?? '' };
+    const name = `${row[columns.name] ?? ''} ${lastName}`.trim();
+    const canvasId = row[canvasColumn];
+    return { name, id: row[columns.id] ?? '', ...(canvasId && { canvasId }) };
   });
   const isCanvasPointsRow = ({ name, id }: RosterEntry) => name === 'Points Possible' && id === '';
   const students = entries.filter((entry) => entry.name !== '' && !isCanvasPointsRow(entry));

@@ -18,12 +18,17 @@ const fieldOf = ({ lms, moodleField, canvasField }: Target) => (lms === 'moodle'
 /** An ID is valid only for its own kind: as another kind, the same text may identify another student. */
 export const idKindOf = (target: Target): string => `${target.lms}/${fieldOf(target)}`;
 
+/** Canvas leaves out the SIS columns for a teacher who may not see them. */
+export const isFromCanvas = (headers: readonly string[]): boolean =>
+  headers.includes('SIS User ID') ||
+  headers.includes('SIS Login ID') ||
+  headers.slice(0, 3).join() === 'Student,ID,Section';
+
 /** The target that a roster's column holds the IDs for, if its header says so. */
 export function targetOfColumn(headers: readonly string[], column: number, current: Target): Target | undefined {
   // In any other file, "ID" is more likely a student number than Canvas's own ID.
-  const isFromCanvas = headers.includes('SIS User ID') || headers.includes('SIS Login ID');
   const canvasField = canvasFields.find((field) => field === headers[column]);
-  if (isFromCanvas && canvasField) return { ...current, lms: 'canvas', canvasField };
+  if (isFromCanvas(headers) && canvasField) return { ...current, lms: 'canvas', canvasField };
   const moodleField = moodleFields.find((field) => field === headers[column]);
   return current.lms === 'moodle' && moodleField ? { ...current, moodleField } : undefined;
 }

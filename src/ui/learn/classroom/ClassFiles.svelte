@@ -38,7 +38,10 @@
   }
 </script>
 
-<Panel title="Review class progress" ondrop={async (items) => load((await droppedFiles(items)).filter(isFile))}>
+<Panel
+  title="Review class progress"
+  ondrop={async (items) => load((await droppedFiles(items, Infinity)).filter(isFile))}
+>
   <p>
     Open or drop the files that students saved with <em>Hand in my progress</em>, to see their tasks, answers and exam
     scores.

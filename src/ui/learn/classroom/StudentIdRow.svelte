@@ -6,6 +6,7 @@
   interface Props {
     label: string;
     files: readonly string[];
+    warnings: readonly string[];
     id: string;
     issue: string;
     /** Whose ID this is, according to the roster. */
@@ -13,7 +14,7 @@
     candidates: readonly RosterEntry[];
     onassign: (id: string) => void;
   }
-  let { label, files, id, issue, rosterName, candidates, onassign }: Props = $props();
+  let { label, files, warnings, id, issue, rosterName, candidates, onassign }: Props = $props();
   const statusId = $props.id();
   let field: HTMLInputElement;
 
@@ -45,7 +46,8 @@
       {#if issue}<span class="issue"><Icon name="warning" size={12} /> {issue}</span>{/if}
       {#if rosterName}<span class="text-muted">In the roster: <span translate="no">{rosterName}</span></span>{/if}
     </p>
-    {#each files as file (file)}<p class="text-muted">From <span translate="no">{file}</span></p>{/each}
+    {#each warnings as warning (warning)}<p class="issue"><Icon name="warning" size={12} /> {warning}</p>{/each}
+    {#each files as file, at (at)}<p class="text-muted">From <span translate="no">{file}</span></p>{/each}
     {#each candidates as candidate (candidate)}
       <button type="button" class="link-btn" onclick={() => accept(candidate)}>
         Use <span translate="no"><bdi>{candidate.name}</bdi> ({candidate.id})</span>

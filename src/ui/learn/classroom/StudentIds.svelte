@@ -158,7 +158,8 @@
         {const match = $derived(matches.get(row.key))}
         <StudentIdRow
           label={row.label}
-          files={row.files ?? []}
+          files={(row.files ?? []).filter((file) => file !== row.name)}
+          warnings={row.warnings ?? []}
           id={idOf(row)}
           issue={issueOf(row)}
           rosterName={idOf(row) && namesById?.get(comparableId(idOf(row)))}
