@@ -20,9 +20,11 @@ function* walk(path: string, location: Buffer, known?: Stats): Generator<FoundFi
       const arrayBuffer = async () => new Uint8Array(await readFile(location)).buffer;
       yield { path, location, size: stats.size, arrayBuffer };
     } else if (stats.isDirectory()) {
-      for (const name of readdirSync(location, 'buffer').sort(Buffer.compare))
-        if (!isIgnored(`${name}`))
-          yield* walk(join(path, `${name}`), Buffer.concat([location, Buffer.from(sep), name]));
+      const names = readdirSync(location, 'buffer').sort(Buffer.compare);
+      const wanted = names.filter((name) => !isIgnored(`${name}`));
+      // A student who handed in only such files has no row.
+      if (wanted.length === 0) console.error(`Skipped ${printable(path)}: it holds no program or submission`);
+      for (const name of wanted) yield* walk(join(path, `${name}`), Buffer.concat([location, Buffer.from(sep), name]));
     } else {
       // A student's link could point to somebody else's solution.
       throw new Error('It is a symbolic link or a special file, and was not read.');

@@ -57,6 +57,7 @@ test('each bad file gets its row, and the rest continue', slow, () => {
     'b/node_modules/x/index.ts': 'ignored',
     'c.ts': 'const all = []; for (;;) all.push(new ArrayBuffer(1e7));',
     'd.ts': correct,
+    'only-notes/notes.md': 'ignored',
     'e.ts': Buffer.from('defe614350b0cb75427e014bcff38d10', 'hex'),
   });
   symlinkSync(join(cwd, 'b'), join(cwd, 'link'), 'junction');
@@ -70,6 +71,7 @@ test('each bad file gets its row, and the rest continue', slow, () => {
     { passed: false, problem: expect.stringContaining('symbolic link') },
   ]);
   expect(status).toBe(3);
+  expect(stderr).toContain('Skipped only-notes: it holds no program');
   expect(stderr).toContain('Grading file 4 of 6: d.ts\nGrading file 5 of 6: e.ts\n');
 });
 

@@ -23,6 +23,7 @@ test.each([
   ['format 1', submission({ format: 2 })],
   ['damaged', submission({ sources: { replicaset: 7 } })],
   ['damaged', submission({ sources: [] })],
+  ['21 programs, but the limit is 20', submission({ sources: { ...Array(21).fill('code') } })],
   ['larger than 500 kB', submission({ sources: { replicaset: 'x'.repeat(500_000) } })],
   ['no such assignment', submission({ sources: { constructor: '' } })],
 ])('a bad file gets a row that says "%s"', async (problem, content) => {

@@ -60,11 +60,15 @@ export async function readSubmission(name: string, file: FileContent): Promise<S
     const problem = /\.json$/i.test(name) ? 'not valid JSON' : 'neither a .ts file nor a submission';
     throw new Error(`The file is ${problem}.`);
   }
+  if (isObject(content) && content['drydock'] === 'progress')
+    throw new Error('The file is not a submission, but a progress file.');
   if (!isObject(content) || content['drydock'] !== 'submission') throw new Error('The file is not a submission.');
   if (content['format'] !== format) throw new Error(`The file does not have format ${format}. Update Drydock.`);
   const sources = isObject(content['sources']) ? Object.entries(content['sources']) : [];
-  if (sources.length === 0 || sources.length > maxSources || sources.some(([, text]) => typeof text !== 'string'))
-    throw new Error(`The file is damaged: "sources" must hold 1 to ${maxSources} programs.`);
+  if (sources.length === 0 || sources.some(([, text]) => typeof text !== 'string'))
+    throw new Error('The file is damaged: "sources" must hold programs.');
+  if (sources.length > maxSources)
+    throw new Error(`The file holds ${sources.length} programs, but the limit is ${maxSources}.`);
   const text = (value: unknown, length: number) =>
     typeof value === 'string' ? printable(value).trim().normalize().slice(0, length) : '';
   return {

@@ -2,14 +2,17 @@
 <script lang="ts">
   import { gradesCsv, stagesPassed } from '../../../lessons/assignment-grading/grading.ts';
   import { formatScores, maxSeed } from '../../../lessons/assignment-grading/outcome.ts';
+  import { sharedIdWarning } from '../../../lessons/progress/class-list.ts';
   import { submissionSheet } from '../../../lessons/progress/lms/grade-sheet.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
+  import Icon from '../../common/Icon.svelte';
   import { chosenFiles, droppedFiles, isFile } from '../../common/local-files.ts';
   import { passFocusOn } from '../../common/preserve-focus.ts';
   import Panel from '../content/Panel.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
   import { classRun as run } from './class-run.svelte.ts';
+  import UngradedFiles from './UngradedFiles.svelte';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   const assignments = $derived(lessons.flatMap(({ assignment }) => assignment ?? []));
@@ -33,7 +36,7 @@
 
 <Panel
   title="Grade submissions"
-  ondrop={async (items) => run.add((await droppedFiles(items)).filter(isFile), assignments)}
+  ondrop={async (items) => run.add((await droppedFiles(items, Infinity)).filter(isFile), assignments)}
 >
   <p>
     Open or drop your students' assignment submissions or <code translate="no">.ts</code> files. Every stage is tested again,
@@ -71,6 +74,8 @@
       {#if isFinished}
         <button type="button" class="btn" onclick={() => (isExporting = true)}>Export for Moodle or Canvas</button>
       {/if}
+    {/if}
+    {#if total > 0 || run.skipped.length > 0}
       <button type="button" class="btn" onclick={clear}>Clear</button>
     {/if}
   </div>
@@ -79,6 +84,7 @@
     show who wrote a program. For an autograder, use <code translate="no">drydock grade</code>.
   </p>
   {#if run.problem}<p class="text-error" role="alert">{run.problem}</p>{/if}
+  <UngradedFiles />
   {#if total > 0}
     <p class="wrap-row">
       {#if run.current}
@@ -99,6 +105,7 @@
         <tbody>
           {#each run.entries as entry (entry)}
             {const { name, file, assignment, problem, grades } = $derived(entry)}
+            {const idWarning = $derived(sharedIdWarning(entry, run.entries))}
             <tr>
               <th scope="row" translate="no">{name}<small>{file}</small></th>
               <td translate="no">{assignment}</td>
@@ -106,6 +113,7 @@
                 {grades ? `${stagesPassed(grades)} of ${grades.length}` : ''}
               </td>
               <td class="details">
+                {#if idWarning}<p><Icon name="warning" size={12} /> {idWarning}</p>{/if}
                 {#each grades ?? [] as { stage, failure, scores } (stage)}
                   {#if failure}<p><b><code translate="no">{stage}</code></b> {failure}</p>{/if}
                   {#if scores.length > 0}<p><b><code translate="no">{stage}</code></b> {formatScores(scores)}</p>{/if}
@@ -180,6 +188,11 @@
     width: 60%;
     min-width: 36ch;
     overflow-wrap: anywhere;
+  }
+
+  .details :global(svg) {
+    display: inline;
+    vertical-align: -1px;
   }
 
   .done {

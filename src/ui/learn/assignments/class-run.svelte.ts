@@ -19,22 +19,46 @@ class ClassRun {
   firstSeed = $state(newSeed());
   current = $state.raw<{ entry: Entry; progress: string }>();
   problem = $state('');
+  /** The paths of project and system files. */
+  skipped = $state.raw<readonly string[]>([]);
+  /** From files that seem to be listed already. */
+  repeated = $state.raw<readonly Entry[]>([]);
   readonly waiting = $derived(this.entries.filter(isWaiting).length);
   readonly #runner = new WorkerRunner('grading');
+  readonly #listed = new Set<string>();
   #abort: AbortController | undefined;
 
-  /** Adds files, except those that are already listed, and tests them. */
+  /**
+   * Adds files and tests them. Two students can hand in the same text under the same name, so a file counts as listed
+   * only if it also has the same modification time, and the teacher can still add it.
+   */
   async add(files: readonly LocalFile[], assignments: readonly string[]): Promise<void> {
-    const keyOf = ({ grades: _, ...entry }: Entry) => JSON.stringify(entry);
+    if (files.length === 0) return;
+    const listed = new Set(this.#listed);
     const added: Entry[] = [];
-    for (const { name, file } of files)
-      if (!isIgnored(name)) added.push(...(await readEntries(name, file, assignments)));
-    if (files.length > 0 && added.length === 0) {
-      this.problem = 'These files include no programs or submissions.';
-      return;
+    const repeated: Entry[] = [];
+    const skipped = files.map(({ name }) => name).filter(isIgnored);
+    for (const { name, file } of files.filter(({ name }) => !isIgnored(name))) {
+      const entries = await readEntries(name, file, assignments);
+      const key = JSON.stringify([file.lastModified, entries]);
+      (listed.has(key) ? repeated : added).push(...entries);
+      this.#listed.add(key);
     }
-    const known = new Set(this.entries.map(keyOf));
-    this.entries = [...this.entries, ...added.filter((entry) => !known.has(keyOf(entry)))].sort(
+    this.skipped = [...new Set([...this.skipped, ...skipped])];
+    this.repeated = [...this.repeated, ...repeated];
+    if (skipped.length === files.length) this.problem = 'These files include no programs or submissions.';
+    else await this.#append(added);
+  }
+
+  /** Lists the repeated files as those of other students. */
+  async addRepeated(): Promise<void> {
+    const { repeated } = this;
+    this.repeated = [];
+    await this.#append(repeated);
+  }
+
+  async #append(added: readonly Entry[]): Promise<void> {
+    this.entries = [...this.entries, ...added].sort(
       (a, b) => a.name.localeCompare(b.name) || a.file.localeCompare(b.file),
     );
     await this.resume();
@@ -86,6 +110,9 @@ class ClassRun {
 
   clear(): void {
     this.entries = [];
+    this.skipped = [];
+    this.repeated = [];
+    this.#listed.clear();
     gradebookIds.forgetTemporary();
     this.restart(newSeed());
   }
