@@ -94,6 +94,7 @@ test('rows without a usable ID are reported', () => {
 test.each<[string, Target, string]>([
   ['+49', moodle, 'formula'],
   ['1.23E+11', moodle, 'rounded'],
+  ['1001.0', moodle, 'added decimals'],
   ['0', moodle, 'does not accept 0'],
   ['12ab', { ...canvas, canvasField: 'ID' }, 'digits'],
   ['1.234.567', canvas, 'decimal number'],

@@ -12,6 +12,7 @@ export interface Recipient {
 }
 
 const scientificNotation = /^\d[.,]\d+E\+\d+$/i;
+const addedDecimals = /^\d+[.,]0+$/;
 /** Canvas rewrites a cell of digits and separators as a decimal number, with at most one point and none at the end. */
 const changedByCanvas = /^(?=[\d.,]+$)(.*,|.*\..*\.|.*\.$)/;
 
@@ -21,6 +22,7 @@ export function idProblem(id: string, { lms, canvasField }: Target): string {
   if (looksLikeFormula(id)) return 'A spreadsheet would read this ID as a formula.';
   if (printable(id) !== id) return 'This ID contains a control character.';
   if (scientificNotation.test(id)) return 'A spreadsheet has rounded this ID. Use the file as it was exported.';
+  if (addedDecimals.test(id)) return 'A spreadsheet has added decimals to this ID. Use the file as it was exported.';
   // Moodle treats it as empty, and gives the row's grades to the student of the row before.
   if (lms === 'moodle') return id === '0' ? 'Moodle does not accept 0 as an ID.' : '';
   // Canvas would read "12ab" as user 12.

@@ -2,7 +2,7 @@
 
 import Papa from 'papaparse';
 import { decodeDocument } from '../../../lib/encoding/document.ts';
-import { isFromCanvas } from './target.ts';
+import { columnNamed, isFromCanvas } from './target.ts';
 
 export interface Roster {
   /** A label for each column. */
@@ -125,7 +125,7 @@ export async function readRoster(file: Blob): Promise<Roster> {
 }
 
 export function rosterEntries({ headers, rows }: Roster, columns: RosterColumns): RosterEntry[] {
-  const canvasColumn = isFromCanvas(headers) ? headers.indexOf('ID') : -1;
+  const canvasColumn = isFromCanvas(headers) ? columnNamed(headers, 'ID') : -1;
   const entries = rows.map((row) => {
     const lastName = columns.lastName === undefined ? '' : (row[columns.lastName] ?? '');
     const name = `${row[columns.name] ?? ''} ${lastName}`.trim();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { columnOfTarget, defaultTarget as moodle, type Target, targetOfColumn } from './target.ts';
+import { columnOfTarget, defaultTarget, defaultTarget as moodle, type Target, targetOfColumn } from './target.ts';
 
 const canvas: Target = { ...moodle, lms: 'canvas' };
 const canvasOwn: Target = { ...canvas, canvasField: 'ID' };
@@ -21,4 +21,9 @@ test("another LMS's export has no column for the target", () => {
 test("the ID column of a teacher's own list is not taken for Canvas's own IDs", () => {
   expect(targetOfColumn(['Name', 'ID'], 1, canvas)).toBeUndefined();
   expect(columnOfTarget(['Name', 'ID'], canvasOwn)).toBeUndefined();
+});
+
+test('a header may have any case, and a Canvas gradebook may lack the SIS columns', () => {
+  expect(columnOfTarget(['Name', 'ID Number'], defaultTarget)).toBe(1);
+  expect(targetOfColumn(['Student', 'ID', 'Section'], 1, defaultTarget)).toMatchObject({ canvasField: 'ID' });
 });
