@@ -43,8 +43,9 @@ function byAuthor(files: readonly ProgressFile[]): ProgressFile[][] {
 
 /** Names the others who have this person's ID. '' if there are none. */
 export function sharedIdWarning({ name, studentId }: Person, everyone: readonly Person[]): string {
+  if (!studentId) return '';
   const others = everyone.filter((other) => other.studentId === studentId && nameKey(other.name) !== nameKey(name));
-  if (!studentId || others.length === 0) return '';
+  if (others.length === 0) return '';
   const names = [...new Set(others.map((other) => other.name))];
   return `Same Drydock ID as ${names.join(' and ')}: a shared browser, or a changed name.`;
 }

@@ -4,6 +4,9 @@
   import { passFocusOn } from '../../common/preserve-focus.ts';
   import { classRun as run } from './class-run.svelte.ts';
 
+  /** A folder that is opened again repeats all its files. */
+  const maxExpanded = 5;
+
   function addRepeated(event: MouseEvent) {
     void passFocusOn(event);
     void run.addRepeated();
@@ -17,7 +20,7 @@
 {/snippet}
 
 {#if run.repeated.length > 0}
-  <details open>
+  <details open={run.repeated.length <= maxExpanded}>
     <summary>
       Not added: {counted(run.repeated.length, 'file')} with the name, text and date of a listed one
     </summary>

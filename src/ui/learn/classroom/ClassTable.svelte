@@ -172,6 +172,7 @@
   tbody th {
     position: sticky;
     left: 0;
+    min-width: 16ch;
     max-width: min(32ch, 45vw);
     white-space: normal;
     overflow-wrap: anywhere;
@@ -189,6 +190,10 @@
     max-width: 40ch;
     white-space: normal;
     overflow-wrap: anywhere;
+  }
+
+  details small + small {
+    margin-top: 4px;
   }
 
   summary {

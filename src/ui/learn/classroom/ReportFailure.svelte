@@ -27,7 +27,7 @@
 </script>
 
 {#if isShown}
-  <Banner icon="warning" warns isSilent wraps>
+  <Banner icon="warning" warns isSilent>
     {message}
     {#snippet actions()}<button type="button" class="btn" onclick={dismiss}>Dismiss</button>{/snippet}
   </Banner>

@@ -47,8 +47,9 @@
     if (unusable) return unusable;
     return shared.some((recipient) => recipient.rows.includes(row)) ? 'Another row has the same ID.' : '';
   }
-  const issueCount = $derived(rows.filter(issueOf).length);
-  const shownRows = $derived(isFiltered ? rows.filter((row) => issueOf(row) || editedKeys.has(row.key)) : rows);
+  const needsCheck = (row: GradeRow) => issueOf(row) !== '' || Boolean(row.warnings?.length);
+  const issueCount = $derived(rows.filter(needsCheck).length);
+  const shownRows = $derived(isFiltered ? rows.filter((row) => needsCheck(row) || editedKeys.has(row.key)) : rows);
 
   function filter(isOn: boolean) {
     isFiltered = isOn;
