@@ -85,15 +85,21 @@ test('the teacher sees each student and passed task live; a student sees no othe
   await namesake.getByRole('button', { name: 'Join', exact: true }).click();
   const rows = teacher.getByRole('rowheader', { name: /^Ada <b>L<\/b> \(\w{5}\)/ });
   await expect(rows).toHaveCount(2);
-  await namesake.close();
 
   expect(erase()).toBe(1);
+  await enterLesson(namesake, () => namesake.getByRole('button', { name: /^4\. Your first Deployment/ }).click());
+  await expect(teacher.getByRole('cell', { name: /^0\// })).toBeVisible();
   await kill();
+  await ok(namesake, 'apply -f greeter.yaml');
+  const failure = namesake.getByText('Your progress is not reaching your teacher.');
+  await expect(failure).toBeVisible();
   const { port } = new URL(link);
   expect(await serve(port)).toEqual([link, board]);
+  await expect(failure).toBeHidden();
+  await namesake.close();
   await teacher.reload();
   await expect(rows).toHaveCount(2);
-  await expect(teacher.getByRole('cell', { name: /^1\// })).toBeVisible();
+  await expect(teacher.getByRole('cell', { name: /^1\// })).toHaveCount(2);
   teacher.once('dialog', (dialog) => dialog.accept());
   await rows.first().getByRole('button').click();
   await expect(teacher.getByRole('rowheader')).toHaveText(['Ada <b>L</b>']);

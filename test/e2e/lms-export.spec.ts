@@ -107,3 +107,23 @@ test('IDs are matched, resolved, exported, remembered and erased', async ({ page
   await expect(alansId).toHaveValue('');
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('Turing');
 });
+
+test('a student’s files are merged and listed, and a shared ID is flagged', async ({ page }) => {
+  async function open(path: string, name: string, saved: string, lessons: object) {
+    const button = page.getByRole('button', { name: 'Open progress files' });
+    const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button.click()]);
+    await chooser.setFiles(file(path, JSON.stringify({ drydock: 'progress', name, student: 'x7', saved, lessons })));
+  }
+  const ada = page.getByRole('row', { name: /^Ada/ });
+
+  await page.goto('/#teaching');
+  await open('monday.json', 'Ada', '2026-01-05', { 'first-deployment': { passed: ['deployment-stored'] } });
+  await open('friday.json', 'Ada', '2026-01-09', {
+    'first-deployment': { passed: [] },
+    'course.cloud': { passed: ['a'] },
+  });
+  await open('bo.json', 'Bo', '2026-01-09', {});
+  await ada.getByText('2 files').click();
+  await expect(ada.getByText('monday.json')).toBeVisible();
+  await expect(ada.getByRole('cell')).toHaveText([/Same Drydock ID as Bo.*unknown lesson course\.cloud/s, /^1\//]);
+});
