@@ -33,7 +33,7 @@ interface TrackedRow extends Row {
 
 export type SubmitResult = 'accepted' | 'rate limited' | 'full' | 'banned' | 'invalid' | 'too large';
 
-/** In characters. Solving every task of 90 lessons with "Show me" takes about two thirds of it. */
+/** In characters. Solving every task of 90 lessons with "Show me" takes about half of it. */
 export const maxRowLength = 64_000;
 const maxMergedRowLength = 2 * maxRowLength;
 const maxRows = 400;
