@@ -1,4 +1,5 @@
 import type { Deployment, Pod, Service } from '../../src/api/generated/types.ts';
+import { failedOffline } from '../../src/api/node-messages.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { hasImage } from '../_helpers/checkpoint.ts';
 import { forwards, isHollow, ownPodWrites, podsOf } from '../_helpers/queries.ts';
@@ -8,10 +9,12 @@ const services = '/api/v1/namespaces/default/services';
 const deploymentNamed = (look: Look, name: string) =>
   look.get<Deployment>(`/apis/apps/v1/namespaces/default/deployments/${name}`);
 
+/** The player itself reports a pull that failed because the browser is offline. */
 const failedToPull = ({ status }: Pod) =>
-  status?.containerStatuses?.some(({ state }) =>
-    ['ErrImagePull', 'ImagePullBackOff'].includes(state?.waiting?.reason ?? ''),
-  );
+  status?.containerStatuses?.some(({ state }) => {
+    const { reason = '', message = '' } = state?.waiting ?? {};
+    return ['ErrImagePull', 'ImagePullBackOff'].includes(reason) && !failedOffline(message);
+  });
 
 const serves =
   (name: string, image: string): Check =>

@@ -9,6 +9,8 @@ export const exceedsSizeLimit = (message: string): boolean =>
   /a page takes at most|the image size limit is/.test(message);
 
 export const notJson = 'the response is not JSON';
+/** A page cannot tell these two apart. */
+export const browserOffline = "the browser is offline or cannot reach Drydock's server";
 export const subPathEscapes = 'it leads out of the volume';
 export const podCidrPending = 'the pod CIDR is not set up yet';
 
@@ -56,4 +58,10 @@ export function parseImageAdvice(message: string): ImageAdvice | undefined {
   if (image) return { kind: typo ? 'typo' : 'renamed', image };
   const images = imageListPattern.exec(text)?.groups?.images;
   return images === undefined ? { kind: 'specific', text } : { kind: 'list', images };
+}
+
+/** Whether a pull failed only for lack of a connection. A misspelt name or an unknown tag fails online too. */
+export function failedOffline(message: string): boolean {
+  const advice = parseImageAdvice(message);
+  return message.includes(browserOffline) && (!advice || advice.kind === 'list');
 }

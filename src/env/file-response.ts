@@ -17,6 +17,8 @@ export class DownloadError extends Error {
   }
 }
 
+class UnreachableError extends DownloadError {}
+
 export const isTransient = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
 const htmlStart = /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script|h1|div|p)/i;
@@ -40,7 +42,7 @@ export function hasWrongType(url: string, { headers }: Response): boolean {
 /** Rejects with a DownloadError unless the response is the requested file, which must not be HTML. */
 export async function requireFile(request: Promise<Response>): Promise<Response> {
   const response = await request.catch((error) => {
-    throw error instanceof TypeError ? new DownloadError(downloadCauses.unreachable) : error;
+    throw error instanceof TypeError ? new UnreachableError(downloadCauses.unreachable) : error;
   });
   if (!response.ok) throw new DownloadError(downloadCauses.status(response.status), response);
   if (await isWebPage(response)) throw new DownloadError(downloadCauses.webPage, response);
@@ -51,3 +53,6 @@ export async function requireFile(request: Promise<Response>): Promise<Response>
 export function isMissing(error: unknown): boolean {
   return error instanceof DownloadError && !!error.response && !isTransient(error.response.status);
 }
+
+/** Whether no response arrived, as when the browser is offline. */
+export const isUnreachable = (error: unknown): boolean => error instanceof UnreachableError;

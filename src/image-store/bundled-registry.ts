@@ -2,10 +2,11 @@
 // Invariants: content is verified against its digest; manifests and configs are fetched once; fetched content is cached
 // for offline use.
 
+import { browserOffline } from '../api/node-messages.ts';
 import { download, downloadCurrentJson, type FetchFile } from '../env/download.ts';
-import { DownloadError } from '../env/file-response.ts';
+import { DownloadError, isUnreachable } from '../env/file-response.ts';
 import { bodyOf, concat, hexOf } from '../lib/encoding/bytes.ts';
-import { wrapError } from '../lib/errors.ts';
+import { messageOf } from '../lib/errors.ts';
 import type { BlobCache } from './blob-cache.ts';
 import { blobFolder, blobParts } from './blob-parts.ts';
 
@@ -54,6 +55,8 @@ interface ImageIndex {
   manifests: Descriptor[];
   annotations?: Record<string, string>;
 }
+
+const notSaved = `the image is not saved for offline use, and ${browserOffline}`;
 
 export class BundledRegistry implements ImageSource {
   private readonly fetchAsset: FetchFile;
@@ -120,6 +123,12 @@ export class BundledRegistry implements ImageSource {
     return this.blobCache ? this.blobCache.get(digest, fetch) : fetch();
   }
 
+  /** Like `blob`, for a layer whose manifest this registry has not read. */
+  layer({ digest, size }: Pick<Descriptor, 'digest' | 'size'>, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
+    this.layerSizes.set(digest, size);
+    return this.blob(digest, onBytes);
+  }
+
   private fetchBlob(digest: string, onBytes?: OnBytes): Promise<Uint8Array<ArrayBuffer>> {
     const read = async (get: FetchFile) => {
       const parts: Uint8Array<ArrayBuffer>[] = [];
@@ -132,6 +141,7 @@ export class BundledRegistry implements ImageSource {
     };
     return download(read, { fetchFile: this.fetchAsset }).catch((error) => {
       if (!(error instanceof DownloadError)) throw error;
+      if (isUnreachable(error)) throw new Error(`failed to copy: ${notSaved}`, { cause: error });
       const { response, message } = error;
       const cause = response && !response.ok ? `unexpected status code ${response.status}` : message;
       throw new Error(`failed to copy: ${cause} for ${digest}`, { cause: error });
@@ -139,7 +149,9 @@ export class BundledRegistry implements ImageSource {
   }
 
   private fetchIndex(): Promise<ImageIndex> {
-    return downloadCurrentJson<ImageIndex>('images/index.json', this.fetchAsset).catch(wrapError('images/index.json'));
+    return downloadCurrentJson<ImageIndex>('images/index.json', this.fetchAsset).catch((cause) => {
+      throw new Error(`images/index.json: ${isUnreachable(cause) ? browserOffline : messageOf(cause)}`, { cause });
+    });
   }
 
   private document<T>(digest: string): Promise<T> {

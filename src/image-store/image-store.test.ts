@@ -2,13 +2,16 @@
 
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { failedOffline } from '../api/node-messages.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
+import { messageOf } from '../lib/errors.ts';
 import type { Agent } from '../machine/agent.ts';
 import { BlobCache } from './blob-cache.ts';
 import { BundledRegistry } from './bundled-registry.ts';
 import { loadImageArchive } from './image-archive.ts';
 import { describeImage, ImageStore } from './image-store.ts';
 import { imageUser } from './image-user.ts';
+import { outboundFetchVia } from './outbound-fetch.ts';
 import { supersededNotice } from './platform.ts';
 import { OciLayout } from './testing/oci-layout.ts';
 
@@ -114,6 +117,23 @@ describe('ImageStore', () => {
     await store.pull('web');
     await expect(store.pull('broken')).rejects.toThrow('404');
     expect([removed, store.usedBytes()]).toEqual([[broken.diffs[1]], 'shared'.length]);
+  });
+
+  test('an image that cannot be downloaded offline is reported as that, unless its name is wrong', async () => {
+    const web = await addImage('docker.io/library/web', 'latest', ['layer']);
+    index(web.entry);
+    const offline = () => Promise.reject(new TypeError('Failed to fetch'));
+    const onlyIndex = (path: string) => (path === 'images/index.json' ? fetchFile(path) : offline());
+    const outboundFetch = outboundFetchVia('https://site.test/', false, offline);
+    const errorOf = (image: string, fetchAsset = onlyIndex) =>
+      new ImageStore(node, new BundledRegistry(fetchAsset), [], { outboundFetch }).pull(image).then(String, messageOf);
+
+    expect(await errorOf('web')).toBe(
+      `failed to pull and unpack image "docker.io/library/web:latest": failed to copy: the image is not saved for offline use, and the browser is offline or cannot reach Drydock's server`,
+    );
+    const errors = [errorOf('web'), errorOf('web', offline), errorOf('ghcr.io/acme/shop'), errorOf('web:9.9')];
+    expect((await Promise.all(errors)).map(failedOffline)).toEqual([true, true, true, false]);
+    expect(await errorOf('web:9.9')).toContain('web has no tag "9.9"');
   });
 
   test('pulls once: layers unpacked in order, uppermost first for the overlay', async () => {

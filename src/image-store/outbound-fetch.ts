@@ -2,6 +2,7 @@
 // directly, which requires CORS.
 // Invariant: a host found not to be the local server receives no further requests, and so no registry credentials.
 
+import { browserOffline } from '../api/node-messages.ts';
 import { timeoutSignal } from '../env/clock.ts';
 import { realClock } from '../env/scaled-clock.ts';
 import { packageRefusal } from '../lib/http/package-registries.ts';
@@ -43,7 +44,9 @@ export function outboundFetchVia(
     if (isStatic) return fetchDirectly();
 
     const proxyUrl = new URL(`fetch?url=${encodeURIComponent(url)}${scope ? `&${scope}` : ''}`, base);
-    const response = await fetchServer(proxyUrl, { headers, signal });
+    const response = await fetchServer(proxyUrl, { headers, signal }).catch((error) => {
+      throw error instanceof TypeError ? new NoEgressError(browserOffline) : error;
+    });
     const outcome = response.headers.get('x-drydock-fetch');
     if (outcome === 'answered') return response;
     if (outcome === 'refused' || outcome === 'failed') throw new Error((await response.text()).trim());
@@ -63,10 +66,12 @@ const neverResolves = ({ hostname }: URL) => hostname.endsWith('.invalid');
 const isUnusableInBrowser = (url: URL) => url.hostname === 'registry-1.docker.io' || neverResolves(url);
 
 /** Browsers do not distinguish CORS failures from network errors. */
-const unreachable = ({ host }: URL) =>
-  new NoEgressError(
+function unreachable({ host }: URL): NoEgressError {
+  if (globalThis.navigator?.onLine === false) return new NoEgressError(browserOffline);
+  return new NoEgressError(
     `${host} blocks cross-origin requests (CORS) or is unreachable, and there is no local server (npm start or drydock) to proxy them`,
   );
+}
 
 async function directly(url: string, init: RequestInit): Promise<Response> {
   const target = new URL(url);

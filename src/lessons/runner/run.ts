@@ -5,6 +5,7 @@
 import { messageOf } from '../../lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
+import { withOfflineHints } from '../checks/offline-hint.ts';
 import { isOwnId } from '../courses/own-id.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { ScenarioRun, type ScriptHost } from '../killercoda/run.ts';
@@ -349,7 +350,8 @@ export class LessonRun {
       const { submitted } = this.#progress;
       const invalid = new Set<string>();
       const context = lookAt(this.#host.cluster, this.#began);
-      const verdicts = await runChecks(Object.fromEntries(open), context, submitted, (id) => invalid.add(id));
+      const results = await runChecks(Object.fromEntries(open), context, submitted, (id) => invalid.add(id));
+      const verdicts = await withOfflineHints(results, context);
       // the verdicts are stale after a new answer
       if (this.#closed || submitted !== this.#progress.submitted) return;
       const passed = Object.keys(verdicts).filter((id) => verdicts[id] === true);

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Node, Pod } from '../../../api/generated/types.ts';
+import { browserOffline, formatImageAdvice } from '../../../api/node-messages.ts';
 import { blockedByReader } from '../../../lib/http/restricted-egress.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { diagnosisOf, fakeCluster, pod as fakePod } from '../../testing/fake-cluster.ts';
@@ -39,6 +40,16 @@ async function why(image: string, message: string): Promise<string | undefined> 
 it('says that the reader denied the registry', async () => {
   const message = `failed to do request: Get "https://author.test/v2/": author.test ${blockedByReader}`;
   expect(await why('author.test/nginx', message)).toContain('you denied this sandbox access to its registry');
+});
+
+it('blames being offline, but not for a tag that does not exist', async () => {
+  expect(await why('httpd', `failed to copy: ${browserOffline}`)).toBe(
+    `Its image \`httpd\` cannot be pulled: it is not saved for offline use, and ${browserOffline}.`,
+  );
+  const advice = formatImageAdvice({ kind: 'specific', text: 'nginx has no tag "9"' }, browserOffline);
+  expect(await why('nginx:9', `failed to resolve reference "nginx:9": not found ${advice}`)).toBe(
+    'Its image `nginx:9` cannot be pulled: nginx has no tag "9".',
+  );
 });
 
 it.each(['shop:v1', 'shop'])('suggests the tag that was built for %s', async (image) => {

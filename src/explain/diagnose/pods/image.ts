@@ -3,7 +3,14 @@
 import { dockerNodes } from '../../../api/docker-nodes.ts';
 import type { Node, Service } from '../../../api/generated/types.ts';
 import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
-import { exceedsSizeLimit, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
+import {
+  browserOffline,
+  exceedsSizeLimit,
+  failedOffline,
+  lacksEgress,
+  notJson,
+  parseImageAdvice,
+} from '../../../api/node-messages.ts';
 import { dockerHubPrefix } from '../../../cri/image-reference.ts';
 import { loadModule } from '../../../env/load-module.ts';
 import { editDistance } from '../../../lib/edit-distance.ts';
@@ -46,6 +53,11 @@ const dockerAdvice = `An image that this page cannot pull or run works on ${dock
 
 const engineBuildAdvice =
   'If you build it yourself, tag it with exactly this name: the node uses the images of its Docker Engine, and needs no push or load.';
+
+const offlineFix: Fix = {
+  text: "Reconnect, and the kubelet retries by itself. To save a path's images beforehand, choose Learn > Use offline.",
+  outsidePod: true,
+};
 
 const unexpectedStatus = /unexpected status from .*?: (?<status>(?:403|5\d\d)\b)/;
 /** Errors that need no rewording, and that may contain the words of those below. */
@@ -216,6 +228,9 @@ async function pullCause(
   }
   const [name = '', tag] = image.split(tagSeparator);
   const built = (await localImage(reader, pod, image)) ? undefined : await latestImage(reader, pod, image);
+  if (!built && failedOffline(message)) {
+    return { text: `it is not saved for offline use, and ${browserOffline}.`, fix: offlineFix };
+  }
   const advice = built ? undefined : parseImageAdvice(message);
   // The image may exist in a registry that requires credentials.
   const needsCredentials = isDenied(message);

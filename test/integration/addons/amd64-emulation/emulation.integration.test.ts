@@ -97,7 +97,7 @@ skipIf(noImage).describe('amd64 emulation', { timeout: 180_000 }, () => {
     try {
       const sandbox = await runtime.runPodSandbox(sandboxConfig('app'));
       const create = () => runtime.createContainer(sandbox, plainContainer(image, ['/forever']));
-      await expect(create()).rejects.toThrow(/^failed to set up the amd64 emulator: .*the host cannot be reached/);
+      await expect(create()).rejects.toThrow(/^failed to set up the amd64 emulator: .*the browser is offline/);
       isOnline = true;
       expect(await runtime.containerStatus(await create())).toMatchObject({ emulated: true });
     } finally {
