@@ -43,7 +43,7 @@ export const checks: Record<string, Check> = {
   'left-word': async (look) => {
     if (!(await look.get('/apis/apps/v1/namespaces/default/deployments/db')))
       return 'There is no Deployment named db. Apply volumes-db.yaml.';
-    // redis-cli quotes strings when it prints to a terminal
+    // An earlier version of the lesson ran Redis, whose client prints strings in quotes.
     const name = (look.answer ?? '').replace(/^pod\/|"/g, '');
     if (!(await createdPods(look, 'db', 'db-data')).includes(name))
       return `No pod named ${name} has used the PVC db-data.`;

@@ -24,14 +24,16 @@ spec:
       labels:
         app: db
     spec:
+      terminationGracePeriodSeconds: 1
       volumes:
         - name: data
           persistentVolumeClaim:
             claimName: db-data
       containers:
-        - name: redis
-          image: redis
-          args: [redis-server, --appendonly, "yes", --appendfsync, always]
+        - name: db
+          image: busybox
+          # Each file in /data is a key, whose value is served over HTTP.
+          command: [httpd, -f, -p, "8080", -h, /data]
           volumeMounts:
             - name: data
               mountPath: /data
