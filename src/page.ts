@@ -37,7 +37,10 @@ function startFullPage(): void {
         return (await import('./cluster/browser/remote-cluster.ts')).startRemoteCluster();
       const { acceptInvitations, startPageCluster } = await import('./cluster/browser/page-cluster.ts');
       await acceptInvitations();
-      const cluster = await startPageCluster({ small, replace, base: new URL('./', document.baseURI).href });
+      const base = new URL('./', document.baseURI).href;
+      const saveLessons = async () =>
+        (await import('./ui/learn/session/offline-paths.ts')).keepPathsSaved(base, !small);
+      const cluster = await startPageCluster({ small, replace, base, saveLessons });
       // A failure is reported when the lesson needs the code.
       if (location.hash.startsWith('#lesson/')) preloadApply(cluster).catch(() => {});
       return cluster;

@@ -2,11 +2,15 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { root } from './run.mjs';
 
 /** Of public/, what the page needs for itself. */
 const besides = ['icon.svg', 'icon-maskable.svg', 'manifest.webmanifest'];
+
+/** Lists the files that run a learner's program, for src/cluster/browser/offline-content.ts. */
+const programList = 'program-files.json';
 
 /** The assignments' simulator, apt-get's signature check and the encoding detector, which are cached when first used. */
 const isOnDemand = (/** @type {string} */ name) => /^assets\/(assignment|openpgp|jschardet)-/.test(name);
@@ -23,7 +27,14 @@ export function offline() {
         // benchmarks build pages of their own
         if (html?.type !== 'asset') return;
         const page = html.source.toString();
-        const files = [...Object.keys(bundle).filter((name) => name.startsWith('assets/')), ...besides].sort();
+        const programFiles = Object.values(bundle).filter(({ fileName }) => fileName.startsWith('assets/assignment-'));
+        const sizes = programFiles.map((file) => [
+          file.fileName,
+          gzipSync(file.type === 'asset' ? file.source : file.code).length,
+        ]);
+        this.emitFile({ type: 'asset', fileName: programList, source: JSON.stringify(Object.fromEntries(sizes)) });
+        const assets = Object.keys(bundle).filter((name) => name.startsWith('assets/'));
+        const files = [...assets, ...besides, programList].sort();
         const name = createHash('sha256')
           .update(JSON.stringify([page, files]))
           .digest('hex')

@@ -8,6 +8,8 @@ import { isStartingSlowly, slowStartOf } from './slow-start.ts';
 /** The add-on, and its ConfigMap in kube-system, whose existence turns emulation on. */
 export const emulationName = 'amd64-emulation';
 
+export const emulatorImage = 'drydock.dev/qemu-x86_64';
+
 /** Part of every error that emulation would prevent. */
 export const emulationOff = `to run it under emulation: addons enable ${emulationName}`;
 

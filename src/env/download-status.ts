@@ -2,10 +2,11 @@
 
 import { siteUrl } from '../lib/manual.ts';
 
-/** The fractions of the page's files and of the node image that are cached for offline use. */
+/** The fractions of the page's files, of the node image and of the lessons' images that are cached for offline use. */
 export interface CacheProgress {
   page?: number;
   node?: number;
+  lessons?: number;
 }
 
 /** Each is the cause of a failure, or '' once that has ended. */
@@ -18,8 +19,12 @@ export interface DownloadFailures {
   hollow?: string;
 }
 
-/** `registry`: a node has begun to download packages from this host. */
-type DownloadStatus = CacheProgress & DownloadFailures & { registry?: string };
+interface DownloadStatus extends CacheProgress, DownloadFailures {
+  /** Caching has ended. With 'page', the lessons of the default path still need a network. */
+  saved?: 'page' | 'lessons';
+  /** A node has begun to download packages from this host. */
+  registry?: string;
+}
 
 /** Each site at an origin has its own channel. */
 function openChannel(): BroadcastChannel {

@@ -151,7 +151,7 @@ export async function measureFirstVisit(directory: string): Promise<void> {
       transfers,
     );
     await until('offline cache', () =>
-      page.evaluate(async () => !!navigator.serviceWorker.controller && !!(await caches.match('images/index.json'))),
+      page.evaluate(() => document.querySelector('header')?.textContent.includes('Saved for offline use') ?? false),
     );
     print(`available offline after ${elapsed().toFixed(1)} s and ${transfers.length} downloads (aim 300)`, transfers);
     console.log(`${readdirSync(join(directory, 'assets')).length} files in assets/ (aim 400)`);

@@ -4,13 +4,14 @@ import { posix } from 'node:path';
 import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
 import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
 import { imageMapOf } from '../../lessons/courses/images.ts';
+import { builtImages, missingImages } from '../../lessons/format/image-names.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { referencesOf } from '../../lessons/format/references.ts';
 import { linkedFile } from '../../lessons/render/handout-links.ts';
 import { decodeText, isBinary } from '../../lib/encoding/unicode.ts';
 import { attempt } from '../../lib/errors.ts';
 import type { ValidCourse } from '../course/site.ts';
-import { builtImages, type ImageOrigin, missingImageProblem, missingImages } from './image-names.ts';
+import { type ImageOrigin, missingImageProblem } from './image-names.ts';
 
 type Texts = ReadonlyMap<string, string>;
 type Service = { image?: unknown; build?: unknown } | null;

@@ -1,12 +1,13 @@
 // Finds the images in a course's image map and manifests that no node has.
 
 import { imageMapOf } from '../../lessons/courses/images.ts';
+import { missingImages } from '../../lessons/format/image-names.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import type { ValidCourse } from './site.ts';
 
 export async function unavailableImages({ course, manifests }: ValidCourse, site: string): Promise<LessonWarning[]> {
   if (course.imageMap.length + manifests.length === 0) return [];
-  const { loadImageOrigin, missingImageProblem, missingImages } = await import('../check/image-names.ts');
+  const { loadImageOrigin, missingImageProblem } = await import('../check/image-names.ts');
   const originOf = await loadImageOrigin(site, course);
   const inMap = course.imageMap
     .filter(({ replacement }) => !originOf(replacement))

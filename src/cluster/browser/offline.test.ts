@@ -1,4 +1,5 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { watchDownloads } from '../../env/download-status.ts';
 import type { Cluster } from '../cluster.ts';
 
 vi.mock('../../machine/snapshot/deferred-pages.ts', () => ({ backgroundDelayMs: 0 }));
@@ -14,7 +15,10 @@ const outdated = ['node/state.bin?old', 'images/index.json'];
 const nested = ['course/node/state.bin?old', 'node/node/manifest.json', 'images/images/index.json'];
 
 /** Caches the site at `base`, and resolves with the paths in each cache. */
-async function visit(before: Record<string, string[]>, { isCourse = false, isFull = false } = {}) {
+async function visit(
+  before: Record<string, string[]>,
+  { isCourse = false, isFull = false, saveLessons = async () => true } = {},
+) {
   const stored = structuredClone(before);
   const open = async (name: string) => {
     stored[name] ??= [];
@@ -43,7 +47,11 @@ async function visit(before: Record<string, string[]>, { isCourse = false, isFul
       : new Response('1'),
   );
   const { registerServiceWorker } = await import('./offline.ts');
-  await registerServiceWorker({ processes: () => [] } as unknown as Cluster, base, Promise.resolve());
+  await registerServiceWorker({ processes: () => [] } as unknown as Cluster, {
+    base,
+    nodeImage: Promise.resolve(),
+    saveLessons,
+  });
   return stored;
 }
 
@@ -58,3 +66,18 @@ test('a replaced site leaves no outdated image index to be served offline', asyn
   expect(await visit(before, { isCourse: true })).toEqual({ [plain]: nested, [course]: current });
   expect(await visit({ [course]: outdated })).toEqual({ [plain]: current, [course]: [] });
 });
+
+test.each([
+  [async () => true, { saved: 'lessons' }],
+  [async () => false, { saved: 'page' }],
+  [() => Promise.reject(new Error('HTTP 500')), { unsaved: 'HTTP 500' }],
+])(
+  "the last report tells whether the lessons are saved, and the page's cache is complete either way",
+  async (saveLessons, last) => {
+    const reports: object[] = [];
+    vi.stubGlobal('registration', { scope: base });
+    onTestFinished(watchDownloads((status) => reports.push(status)));
+    expect(await visit({}, { saveLessons })).toEqual({ [plain]: current });
+    await expect.poll(() => reports.at(-1)).toEqual(last);
+  },
+);

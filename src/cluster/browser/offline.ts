@@ -1,5 +1,5 @@
-// Caches the site for offline use: the page's files in workers/service-worker.ts, and the node image here. Nodes cache
-// image layers themselves (src/image-store/blob-cache.ts).
+// Caches the site for offline use: the page's files in workers/service-worker.ts, the node image here, and the
+// lessons' images in offline-content.ts.
 
 import { download, downloadCurrentJson, fetchFrom } from '../../env/download.ts';
 import { reportDownload } from '../../env/download-status.ts';
@@ -15,11 +15,17 @@ const maxStartSeconds = 300;
 
 const sleep = (milliseconds: number) => new Promise<void>((resolve) => new ScaledClock().after(milliseconds, resolve));
 
-/**
- * `nodeImage` resolves when the image is available; omit it to cache none. If the browser refuses, the page works
- * online only.
- */
-export async function registerServiceWorker(cluster: Cluster, base: string, nodeImage?: Promise<void>): Promise<void> {
+export interface OfflineOptions {
+  base: string;
+  /** Resolves when the node image is available. Omit it to cache none. */
+  nodeImage?: Promise<void> | undefined;
+  /** Saves what lessons need. Resolves with whether those of the default path then work offline. */
+  saveLessons?: (() => Promise<boolean>) | undefined;
+}
+
+/** If the browser refuses, the page works online only. */
+export async function registerServiceWorker(cluster: Cluster, options: OfflineOptions): Promise<void> {
+  const { base, nodeImage } = options;
   // on a slow connection, the nodes need all the bandwidth to start
   const isStarting = () => cluster.processes().some(({ state }) => state === 'starting');
   for (let seconds = 0; seconds < maxStartSeconds && isStarting(); seconds++) await sleep(1000);
@@ -28,9 +34,8 @@ export async function registerServiceWorker(cluster: Cluster, base: string, node
     const registration = await register(new URL('service-worker.js', base).href);
     const installed = isInstalled(registration);
     await nodeImage;
-    // On a first visit, caching the page alone must not show as complete.
     if (nodeImage && !registration.active) reportDownload({ node: 0 });
-    if (nodeImage) await keepNodeImage(base, installed).catch((error) => freeSpace(base, error));
+    await keepContent(options, installed).catch((error) => freeSpace(base, error));
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
   }
@@ -82,7 +87,21 @@ async function freeSpace(base: string, error: unknown): Promise<void> {
   if ((error as Error).name === 'QuotaExceededError') await evict(cacheNames(base).own, base);
 }
 
-async function keepNodeImage(base: string, installed: Promise<boolean>): Promise<void> {
+async function keepContent({ base, nodeImage, saveLessons }: OfflineOptions, installed: Promise<boolean>) {
+  const useNodeImage = nodeImage && (await keepNodeImage(base));
+  // the previous release may be unable to read this image
+  if (!(await installed)) return;
+  // The lessons' images come before the index that names them, but the page works without them.
+  const outcome = await saveLessons?.().then(
+    (isComplete) => ({ saved: isComplete ? ('lessons' as const) : ('page' as const) }),
+    (error) => ({ unsaved: messageOf(error) }),
+  );
+  await useNodeImage?.();
+  reportDownload(outcome ?? { saved: 'page' });
+}
+
+/** Caches the image's files. Resolves with the function that makes offline visits use them. */
+async function keepNodeImage(base: string): Promise<() => Promise<void>> {
   const { own, former } = cacheNames(base);
   const cache = await caches.open(own);
   const address = (path: string) => new URL(path, base).href;
@@ -106,11 +125,11 @@ async function keepNodeImage(base: string, installed: Promise<boolean>): Promise
     done += file.size;
   }
   reportDownload({ node: 1 });
-  // the previous release may be unable to read this image
-  if (!(await installed)) return;
-  const images = await downloadCurrentJson(indexUrl).catch(wrapError('images/index.json'));
-  await cache.put(manifestUrl, Response.json(manifest));
-  await cache.put(indexUrl, Response.json(images));
-  await evict(own, base, [manifestUrl, indexUrl, ...wanted]);
-  await evict(former, base);
+  return async () => {
+    const images = await downloadCurrentJson(indexUrl).catch(wrapError('images/index.json'));
+    await cache.put(manifestUrl, Response.json(manifest));
+    await cache.put(indexUrl, Response.json(images));
+    await evict(own, base, [manifestUrl, indexUrl, ...wanted]);
+    await evict(former, base);
+  };
 }

@@ -33,6 +33,7 @@ import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import type { DockerLink } from './docker-link.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
 import { nodePoolOf } from './node-pool.ts';
+import type { OfflineOptions } from './offline.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
 import { shareCluster } from './share-cluster.ts';
@@ -43,7 +44,7 @@ export { acceptInvitations } from './page-bridge.ts';
 /** Rendering this many trace events produces enough garbage to be worth a collection. */
 const eventsPerGc = 500;
 
-export interface PageClusterOptions {
+export interface PageClusterOptions extends Pick<OfflineOptions, 'saveLessons'> {
   config?: ClusterConfig;
   /** A phone: no emulated machines. */
   small: boolean;
@@ -230,7 +231,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   // The Docker cluster cannot run without its local server, so it has no use for an offline copy.
   if (import.meta.env.PROD && !dockerLink)
     void import('./offline.ts').then(({ registerServiceWorker }) =>
-      registerServiceWorker(cluster, options.base, nodeImage),
+      registerServiceWorker(cluster, { ...options, nodeImage }),
     );
   return cluster;
 }

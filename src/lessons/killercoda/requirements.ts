@@ -6,6 +6,7 @@ import { attempt } from '../../lib/errors.ts';
 import { isUnder, scenarioDomains } from '../../lib/http/restricted-egress.ts';
 import { nodesOf, wordsOf } from '../../lib/shell-commands.ts';
 import type { Lesson } from '../format/format.ts';
+import { imagePattern } from '../format/image-names.ts';
 import { scriptsOf } from './scenario.ts';
 import { codeOf, isShell, textOf } from './text.ts';
 
@@ -59,10 +60,6 @@ function scan(scripts: readonly string[]): { commands: string[][]; defined: Set<
 const matches = (texts: readonly string[], pattern: RegExp) =>
   texts.flatMap((text) => [...text.matchAll(pattern)].map(([, found = '']) => found));
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
-
-/** Captures an image reference in YAML, a flag, a Dockerfile, a pull command or a variable such as APP_IMAGE. */
-export const imagePattern =
-  /(?:^[ -]*image: +|--image[= ]|^FROM +|\b(?:docker|podman) pull +|^\w{0,30}(?:IMAGE|IMG)=)["']?([a-z\d][\w./:@-]*)(?=["'\s]|$)/gm;
 
 /** Names that labs give to their own Services and routes. */
 const clusterHosts = /\.(example\.\w+|local|svc|nip\.io|sslip\.io)$/;

@@ -34,12 +34,13 @@ export const onSimulatedCluster = (seed: number, work: Work, before?: ClusterCon
 
 const stops = ({ text }: LessonFile) => /^(kill|cut) /m.test(text);
 
-/** Runs a scenario on its own cluster; with `quickly`, on a copy of a bootstrapped one. */
+/** Runs a scenario on its own cluster; with `quickly`, on a copy of a bootstrapped one. `observe` is called first. */
 export const simulateScenario = (
   loaded: { lesson: Lesson; checks: Record<string, Check> },
   scenario: Scenario,
   seed: number,
   quickly = false,
+  observe?: (cluster: SimulatedCluster) => void,
 ): Promise<void> => {
   const { start, solution, ways, wrong } = loaded.lesson;
   const kind = [...start, ...solution, ...ways, ...wrong].some(stops) ? defaultClusterConfig : smallConfig;
@@ -48,6 +49,7 @@ export const simulateScenario = (
     seed,
     (cluster, commands, wait) => {
       Object.assign(cluster, { programs: simulatedPrograms(cluster) });
+      observe?.(cluster);
       const program = lessonProgram(loaded.lesson, cluster);
       return runScenario(loaded, scenario, cluster, { commands, wait, program });
     },

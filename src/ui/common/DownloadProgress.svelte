@@ -6,6 +6,9 @@
   let progress = $state.raw<CacheProgress>({});
   let unsaved = $state('');
   let registry = $state('');
+  let saved = $state<'page' | 'lessons'>();
+  /** A visit that had nothing to save shows no note. */
+  let hasDownloaded = $state(false);
   const fractions = $derived(Object.values(progress));
   const percent = $derived(Math.floor(100 * Math.min(1, ...fractions)));
 
@@ -15,14 +18,19 @@
     progress = {};
     unsaved = '';
     registry = '';
+    if (saved) hasDownloaded = false;
+    saved = undefined;
   });
 
   $effect(() =>
     watchDownloads((status) => {
-      const { page, node, blocked, hollow } = status;
+      const { page, node, lessons, blocked, hollow } = status;
       // HostBanners reports these.
       if ((blocked ?? hollow) !== undefined) return;
-      progress = { ...progress, ...(page !== undefined && { page }), ...(node !== undefined && { node }) };
+      const reported = Object.entries({ page, node, lessons }).filter(([, fraction]) => fraction !== undefined);
+      progress = status.saved ? {} : { ...progress, ...Object.fromEntries(reported) };
+      if (page !== undefined || percent < 100) hasDownloaded = true;
+      saved = status.saved ?? saved;
       unsaved = status.unsaved ?? unsaved;
       registry = status.registry ?? registry;
       expire();
@@ -36,8 +44,10 @@
   <p role="status" title="{unsaved}. The next visit tries again.">Not saved for offline use: {unsaved}</p>
 {:else if percent < 100}
   <p>Saving for offline use: {percent}%</p>
-{:else if progress.page === 1}
-  <p>Saved for offline use</p>
+{:else if hasDownloaded && saved === 'lessons'}
+  <p title="Learn > Use offline shows which lessons are saved.">Saved for offline use</p>
+{:else if hasDownloaded && saved === 'page'}
+  <p title="Some lessons need a network. See Learn > Use offline.">Partly saved: see Learn > Use offline</p>
 {/if}
 
 <style>

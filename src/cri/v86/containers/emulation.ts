@@ -1,15 +1,13 @@
 // Runs amd64 programs with QEMU's user-mode emulator, which is downloaded and registered with binfmt_misc on first use.
 // The handler stays until the node restarts, because running containers need it for every exec.
 
-import { amd64Only, emulatorUnavailable } from '../../../api/emulation.ts';
+import { amd64Only, emulatorImage, emulatorUnavailable } from '../../../api/emulation.ts';
 import type { ImageStore, StoredImage } from '../../../image-store/image-store.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Agent } from '../../../machine/agent.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { Container } from './containers.ts';
 import { findExecutable } from './inspect.ts';
-
-const emulatorImage = 'drydock.dev/qemu-x86_64';
 
 /** The ELF header of a 64-bit executable or shared object for x86-64, with any OS ABI. */
 const magic = String.raw`\x7fELF\x02\x01\x01${'\\x00'.repeat(9)}\x02\x00\x3e\x00`;

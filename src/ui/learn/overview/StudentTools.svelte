@@ -24,10 +24,11 @@
     { id: 'progress', icon: 'save', label: 'Hand in my progress' },
     { id: 'move', icon: 'disk', label: 'Move my work to another computer' },
     { id: 'storage', icon: 'chart', label: 'Storage used by lessons' },
+    { id: 'offline', icon: 'globe', label: 'Use offline' },
   ] as const;
   let expanded = $state<(typeof tools)[number]['id']>();
   let top: HTMLElement;
-  const offered = $derived(tools.filter(({ id }) => hasProgress || id === 'import' || id === 'move'));
+  const offered = $derived(tools.filter(({ id }) => hasProgress || (id !== 'progress' && id !== 'storage')));
 
   $effect(() => {
     if (expanded) top.nextElementSibling?.querySelector('button')?.scrollIntoView({ block: 'nearest' });
@@ -58,6 +59,8 @@
   <SaveProgress {lessons} />
 {:else if expanded === 'storage'}
   <LessonStorage {lessons} />
+{:else if expanded === 'offline'}
+  {#await import('./OfflinePaths.svelte') then { default: OfflinePaths }}<OfflinePaths {session} />{/await}
 {:else if expanded === 'move'}
   <Panel title="Move your work">
     <p>Your work is stored only in this browser. Save a backup file here, then restore it on the other computer.</p>
