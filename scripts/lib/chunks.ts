@@ -11,13 +11,19 @@ const optional =
 /** The dynamic imports of a first visit, which should load little unused code. */
 const startup = [
   /\/ui\/figure\/(main|mount)\.ts$/,
-  /\/(page-cluster|offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
+  /\/(offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
   /\/(Terminals|Scrubber|Shortcuts|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
   /\/(PageTitle|StuckBanner|Links|ResourceGroups)\.svelte$/,
   /\/translation\/guard\.ts$/,
   /\/kubectl\/commands\/(apply|get|rollout)\b/,
   /\/addons\/(coredns|kube-proxy)\//,
 ];
+
+/** How many times the unused bytes of a dynamic import count. Everything else at the start waits for the cluster. */
+function weightOf(id: string): number {
+  if (id.endsWith('/page-cluster.ts')) return 64;
+  return startup.some((pattern) => pattern.test(id)) ? 16 : 1;
+}
 
 /** Chunks that are never merged, and that offline.mjs leaves out of the first visit. */
 const separateChunks = {
@@ -71,7 +77,7 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
           imports: importedIds,
           // the lessons' files
           entry: targets.has(id) ? (id.endsWith('?raw') ? 'texts' : id) : undefined,
-          weight: targets.has(id) && startup.some((pattern) => pattern.test(id)) ? 16 : 1,
+          weight: targets.has(id) ? weightOf(id) : 1,
           optional: optional.test(id),
         }));
       // Figures run the control plane in the page's thread. The full page must load none of that code.
