@@ -9,7 +9,7 @@ import { manifestOf, mediaTypes } from '../image-store/image-archive.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
 import { PullError } from '../image-store/pull-error.ts';
 import { RegistryClient, type RegistryFetch } from '../image-store/registry-client.ts';
-import { collect, isGzip, isZstd, streamOf } from '../lib/encoding/bytes.ts';
+import { gzip, isGzip, isZstd } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
 import { statusText } from '../lib/http/status-text.ts';
 import { credentialsFor, hostOf, type Logins, repositoryOf, shortId } from './api.ts';
@@ -72,7 +72,7 @@ async function compressed(bytes: Bytes): Promise<{ bytes: Bytes; mediaType: stri
   if (isZstd(bytes)) return { bytes, mediaType: `${mediaTypes.layer}+zstd` };
   const mediaType = `${mediaTypes.layer}+gzip`;
   if (isGzip(bytes)) return { bytes, mediaType };
-  const gzipped = await collect(streamOf(bytes).pipeThrough(new CompressionStream('gzip')));
+  const gzipped = await gzip(bytes);
   return { bytes: gzipped, mediaType };
 }
 

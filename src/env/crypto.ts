@@ -10,7 +10,7 @@ export function orderCrypto(ordered = true): void {
   isSerialized = ordered;
 }
 
-/** Runs one WebCrypto call. */
+/** Runs one WebCrypto call, or other work that takes real time, such as compression. */
 export function withCrypto<T>(call: (subtle: SubtleCrypto) => Promise<T>): Promise<T> {
   if (!isSerialized) return call(crypto.subtle);
   outstanding++;

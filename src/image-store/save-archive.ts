@@ -1,7 +1,7 @@
 // Writes image archives, as `docker save` does.
 
 import { dockerHubPrefix } from '../cri/image-reference.ts';
-import { collect, streamOf } from '../lib/encoding/bytes.ts';
+import { gzip } from '../lib/encoding/bytes.ts';
 import { type Descriptor, digestOf, type ImageSource } from './bundled-registry.ts';
 import { maxImageSize, unpackBytes } from './decompress.ts';
 import { type Bytes, directoryEntry, fileEntry, packEntries } from './file-tree.ts';
@@ -35,8 +35,7 @@ export async function saveArchive(source: ImageSource, images: SavedImage[], for
     const layers: Descriptor[] = [];
     for (const { digest } of image.layers) {
       const tar = await unpackBytes(await source.blob(digest), remainingBytes());
-      const gzip = await collect(streamOf(tar).pipeThrough(new CompressionStream('gzip')));
-      layers.push(await add(gzip, `${mediaTypes.layer}+gzip`));
+      layers.push(await add(await gzip(tar), `${mediaTypes.layer}+gzip`));
     }
     const manifest = await add(manifestOf(config, layers), mediaTypes.manifest);
 

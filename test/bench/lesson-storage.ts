@@ -1,8 +1,8 @@
-// npm run bench -- lesson-storage [ID... --nodes=linux --idle --timeout=120 --profile=FOLDER --directory=dist]: the
-// browser storage that lessons use, and the time to back it up and to restore it. Takes each lesson with "Show me".
+// npm run bench -- lesson-storage [ID... --nodes=linux --idle=60 --timeout=120 --profile=FOLDER --directory=dist]:
+// the browser storage that lessons use, and the time to back it up and to restore it. Takes each lesson with "Show me".
 //
 // ID: only the lessons with these prefixes. --nodes=linux: instead of hollow nodes, which store no images or volumes.
-// --idle: also fast-forwards each cluster by its lesson's minutes, in which leases fill etcd's log as they would for a
+// --idle: also fast-forwards each cluster by this many minutes, in which leases fill etcd's log as they would for a
 // learner. --profile keeps the profile, and a later run skips the lessons that it has.
 
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -22,6 +22,7 @@ const { values, positionals } = parseArgs({ strict: false, allowPositionals: tru
 const ids = positionals.length > 0 ? selectLessons(positionals) : lessonFolders();
 const viewport = values['nodes'] === 'linux' ? desktop : phone;
 const port = wholeOption(process.argv, 'port', 4179);
+const idleMinutes = values['idle'] ? wholeOption(process.argv, 'idle', 60) : 0;
 /** How long "Show me" may take for a lesson, in ms. */
 const solveTimeout = 1000 * wholeOption(process.argv, 'timeout', 120);
 
@@ -53,11 +54,12 @@ async function take(page: Page, url: string, lesson: Lesson): Promise<void> {
   await expect.poll(() => textOf(page)).toMatch(/^(?!.*is being prepared).*Reset/);
   const errors = await textsOf(page, '[data-pane=lesson] [role=alert]');
   const isSolved = errors.length === 0 && (await solve(page, lesson));
-  if (values['idle'])
-    await page.evaluate((minutes) => {
+  // A whole hour would exceed the timeout of a call to the browser.
+  for (let minute = 0; minute < idleMinutes; minute++)
+    await page.evaluate(() => {
       window.drydock.cluster?.conductor.resume();
-      return window.drydock.cluster?.clock.fastForward(minutes * 60_000);
-    }, lesson.minutes);
+      return window.drydock.cluster?.clock.fastForward(60_000);
+    });
   console.log(`${lesson.id}: ${isSolved ? 'completed' : 'not completed'} in ${secondsSince(start)}`, ...errors);
 }
 
@@ -75,6 +77,15 @@ async function printStorage(page: Page): Promise<void> {
   const parts = Object.entries(usageDetails).map(([area, bytes]) => `${area} ${megabytes(bytes)}`);
   const characters = await page.evaluate(() => Object.entries(localStorage).flat().join('').length);
   console.log(`Storage: ${parts.join(', ')}, localStorage ${megabytes(characters)}`);
+}
+
+/** What Learn shows, which leaves out caches and the data that the browser has yet to discard. */
+async function printLessonSizes(page: Page): Promise<void> {
+  await click(page, 'Learn');
+  await click(page, 'Storage used by lessons');
+  const total = async () => /In all: (.*?B)\./.exec((await textOf(page)) ?? '')?.[1];
+  await expect.poll(total).toMatch(/^\d+ clusters?, [\d.]+ \w+$/);
+  console.log(`Lessons: ${await total()}`);
 }
 
 async function timed<T>(label: string, work: () => Promise<T>): Promise<T> {
@@ -95,6 +106,7 @@ await serving({ build: String(values['directory'] ?? 'dist'), port, profile: scr
     for (const id of ids) if (!stored.includes(`"owner":"${id}@`)) await take(page, url, (await loadFolder(id)).lesson);
     await openHome(page, url);
     await printStorage(page);
+    await printLessonSizes(page);
     return timed('Back up', () => backUp(page, profile));
   });
   console.log(`  ${megabytes(statSync(file).size)}`);

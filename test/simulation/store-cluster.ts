@@ -92,6 +92,7 @@ class ClusterRun {
       members: this.names.map(configOf),
       ...(this.hasFlags && { initialCluster }),
       snapshotBytes: 20_000,
+      compressesDisk: this.seed % 4 < 2,
       readMode: this.seed % 2 === 0 ? 'safe' : 'lease',
       heartbeatTicks: this.seed % 3 === 0 ? 1 : 3,
       // The largest injected clock skew.

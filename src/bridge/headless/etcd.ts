@@ -51,6 +51,7 @@ export async function startLocalEtcd(
       tick: 20,
       heartbeatTicks: 1,
       foldsHistory: false,
+      compressesDisk: false,
       quotaBytes,
       ...(!durable && { snapshotBytes: Number.POSITIVE_INFINITY, omitsCommands }),
       ...hooks.get(env.name),

@@ -35,6 +35,7 @@ export const etcdProcess =
       members,
       heartbeatTicks,
       foldsHistory: true,
+      compressesDisk: true,
       onDamage,
       onMembership: (membership, at) => progress('', undefined, { membership, ...at }),
       ...settings?.etcd?.options,

@@ -96,7 +96,7 @@ const stores: Store[] = [
   // The reader's decisions on hosts. Content must not be able to bring its own.
   { owner: 'sandbox', inline: true, ...settings('hosts') },
   // The disks of processes and volumes. The newest records of their logs are in the journals.
-  { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 2) },
+  { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [diskOf(id)], 3) },
   { owner: 'sandbox', backup: 'file', ...named('opfs', ['journals']) },
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [filesDatabaseOf(id)]) },
   { owner: 'sandbox', backup: 'file', ...named('indexedDB', (id) => [imageDiskOf(id), `${dataOf(id)}settings`], 2) },

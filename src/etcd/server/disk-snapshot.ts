@@ -3,11 +3,13 @@
 // rewritten when more than half is garbage.
 //
 // The manifest "snapshot/<index>" is written last. A segment's chunks are "snapshot/<index when written>/<n>". Each
-// blob starts with a checksum.
+// blob starts with a checksum. The rest of a chunk may be gzipped, which shrinks the versions of one key most.
 //
 // Invariant: all chunks of the latest manifest are on disk. Unreferenced blobs are deleted, old manifests first.
 
+import { withCrypto } from '../../env/crypto.ts';
 import { CorruptLogError, type Disk, locate } from '../../env/disk.ts';
+import { concat, gunzip, gzip, isGzip } from '../../lib/encoding/bytes.ts';
 import { checksum, isIntact } from '../../lib/encoding/checksum.ts';
 import { encodeParts } from '../bytes.ts';
 import type { ConfState } from '../raft/types.ts';
@@ -16,9 +18,11 @@ import type { StateHead } from './snapshot.ts';
 export interface Segment {
   name: string;
   pieces: number;
+  /** Before compression. */
   bytes: number;
   /** The last revision covered. */
   to: number;
+  gzipped?: boolean;
 }
 
 /** A snapshot's log position and metadata. */
@@ -48,6 +52,16 @@ const checksumSize = 4;
 /** Chunks read concurrently. */
 const readAhead = 8;
 
+/** Whether a blob of a member's disk is a gzipped chunk. */
+export const isGzippedChunk = (name: string, blob: Uint8Array): boolean =>
+  name.includes('snapshot/') && isGzip(blob.subarray(checksumSize));
+
+/** Compresses what follows the space for the checksum. */
+async function compressBlob(blob: Uint8Array): Promise<Uint8Array> {
+  const compressed = await withCrypto(() => gzip(blob.subarray(checksumSize)));
+  return concat([blob.subarray(0, checksumSize), compressed]);
+}
+
 /** How many of the oldest segments to reuse. `incoming` and `inUse` are the bytes of new data and of the state. */
 export function segmentsToKeep(sizes: readonly number[], incoming: number, inUse: number): number {
   let newer = incoming;
@@ -64,15 +78,18 @@ export class DiskSnapshot {
   /** The log index of the latest snapshot, or 0. */
   index = 0;
   private readonly disk: Disk;
+  private readonly compresses: boolean;
   private segments: Segment[] = [];
   /** Incremented to cancel a local snapshot in progress, such as when the leader sends one. */
   private replaced = 0;
 
-  constructor(disk: Disk) {
+  /** `compresses` applies to writing. Both kinds of chunk are read. */
+  constructor(disk: Disk, compresses = false) {
     this.disk = disk;
+    this.compresses = compresses;
   }
 
-  /** Cancels a snapshot in progress because the disk is being wiped. */
+  /** Cancels a snapshot in progress because the disk is being closed or wiped. */
   abandon(): void {
     this.replaced++;
   }
@@ -114,7 +131,9 @@ export class DiskSnapshot {
   ): Promise<boolean> {
     const { replaced } = this;
     const sizes = this.segments.map(({ bytes }) => bytes);
-    const retained = this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
+    // A restored backup, like the disk of an earlier release, starts uncompressed.
+    const mustCompressAll = this.compresses && this.segments.some(({ gzipped }) => !gzipped);
+    const retained = mustCompressAll ? [] : this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
     const isCancelled = () => this.replaced !== replaced;
     const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), isCancelled);
     if (isCancelled()) return false;
@@ -137,8 +156,14 @@ export class DiskSnapshot {
     isCancelled: () => boolean,
   ): Promise<Segment> {
     const segment: Segment = { name: nameOf(index), pieces: 0, bytes: 0, to: head.currentRevision };
+    if (this.compresses) segment.gzipped = true;
     for (const piece of parts) {
-      segment.bytes += await this.put(`${segment.name}/${segment.pieces++}`, piece);
+      const plain = encodeParts(piece, checksumSize);
+      const blob = this.compresses ? await compressBlob(plain) : plain;
+      // The snapshot that replaces this one may have the same name.
+      if (isCancelled()) break;
+      await this.put(`${segment.name}/${segment.pieces++}`, blob);
+      segment.bytes += plain.length;
       if (isCancelled()) break;
     }
     return segment;
@@ -148,7 +173,8 @@ export class DiskSnapshot {
   private async finish(point: SnapshotPoint, segments: Segment[], isCancelled: () => boolean): Promise<void> {
     const { index, term, conf, head } = point;
     const name = nameOf(index);
-    await this.put(name, [JSON.stringify({ index, term, conf, head, segments } satisfies Manifest)]);
+    const manifest: Manifest = { index, term, conf, head, segments };
+    await this.put(name, encodeParts([JSON.stringify(manifest)], checksumSize));
     if (isCancelled()) return;
     this.index = index;
     this.segments = segments;
@@ -171,14 +197,12 @@ export class DiskSnapshot {
     const sum = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0);
     if (!isIntact(data, sum))
       throw new CorruptLogError(location, `checksum mismatch between offsets 0 and ${sealed.length}`);
-    return decoder.decode(data);
+    return decoder.decode(isGzip(data) ? await withCrypto(() => gunzip(data)) : data);
   }
 
-  /** Writes the concatenated parts with a checksum. Resolves with the blob's size. */
-  private async put(name: string, parts: readonly string[]): Promise<number> {
-    const sealed = encodeParts(parts, checksumSize);
-    new DataView(sealed.buffer).setUint32(0, checksum(sealed.subarray(checksumSize)));
-    await this.disk.put(name, sealed);
-    return sealed.length;
+  /** `blob` starts with space for its checksum. */
+  private put(name: string, blob: Uint8Array): Promise<void> {
+    new DataView(blob.buffer).setUint32(0, checksum(blob.subarray(checksumSize)));
+    return this.disk.put(name, blob);
   }
 }

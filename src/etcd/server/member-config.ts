@@ -33,6 +33,8 @@ export interface EtcdMemberConfig {
   corruptCheckInterval?: number;
   /** Compresses old versions (mvcc/folded.ts), trading CPU on each write for memory. */
   foldsHistory?: boolean;
+  /** Compresses snapshots and takes one every minute, so that the disk is small whenever the process is killed. */
+  compressesDisk?: boolean;
   /** Skips serializing commands. Only for a permanent single member whose disk discards writes. */
   omitsCommands?: boolean;
   /** Called when the disk turns out to be unusable, and with each change of `state`. */

@@ -45,6 +45,8 @@ const folding = { newest: 1000, most: 200 };
 const defaultTickMs = 100;
 const defaultMaxClockRatio = 1.5;
 const defaultSnapshotBytes = 16 << 20;
+/** With `compressesDisk`. In this time, an idle cluster writes about 90 kB of log. */
+const snapshotIntervalMs = 60_000;
 /** As in etcd, a request times out after this long plus two election timeouts. */
 const baseRequestTimeoutMs = 5000;
 /** The delays of early campaigns, in ticks: `min` plus a random part of `jitter`. */
@@ -94,6 +96,8 @@ export class EtcdMember {
   /** The local clock: its reading at cluster time `since`, and its rate. */
   private localClock = { reading: 0, since: 0, rate: 1 };
   private lostLeaderTicks = 0;
+  /** The local time of the start, or of the last snapshot since then. */
+  private snapshotAt = 0;
 
   constructor(env: Env, config: EtcdMemberConfig) {
     this.env = env;
@@ -104,7 +108,7 @@ export class EtcdMember {
     this.timeout = baseRequestTimeoutMs + 2 * electionTicks * this.tick;
     this.incarnation = randomHex(env.random, 12);
     this.backend = new MemberBackend(this);
-    this.storage = new Storage(env.disk);
+    this.storage = new Storage(env.disk, config.compressesDisk);
     this.leases = new LeaseKeeper(this);
     this.failed = new Promise((resolve) => {
       this.resolveFailed = resolve;
@@ -247,6 +251,7 @@ export class EtcdMember {
       { tag: randomHex(env.random, 6), timeout: this.timeout, omitsCommands: this.config.omitsCommands },
     );
     this.replica = replica;
+    this.snapshotAt = this.now();
     this.ticker = this.startTicker(replica);
     // The first slot is reserved for the timer of `campaignEarly`.
     this.cancels = [() => {}];
@@ -387,16 +392,19 @@ export class EtcdMember {
     if (this.lostLeaderTicks === 3 * electionTicks) for (const stream of [...this.streams]) stream.noLeader();
   }
 
-  /** Compacts the in-memory log, and takes a snapshot when the WAL is large enough. */
+  /** Compacts the in-memory log, and takes a snapshot when the WAL is large or old enough. */
   private compact(raft: Raft): void {
     const { log } = raft;
     compactLog(raft);
     const { storage } = this;
     const { store } = this.state;
-    const limit = Math.max(this.config.snapshotBytes ?? defaultSnapshotBytes, store.sizeInUse / 4);
+    const isOld = this.config.compressesDisk && this.now() - this.snapshotAt >= snapshotIntervalMs;
+    // The WAL is empty while a lost disk is being rewritten.
+    const limit = isOld ? 1 : Math.max(this.config.snapshotBytes ?? defaultSnapshotBytes, store.sizeInUse / 4);
     if (storage.bytesSinceSnapshot < limit || storage.busy) return;
     // A leader's snapshot is pending: its configuration is installed, but its state is not.
     if (log.termAt(this.appliedPoint().index) === undefined) return;
+    this.snapshotAt = this.now();
     const snapshot = takeSnapshot(this.state);
     storage
       .saveOwnSnapshot(this.appliedPoint(), snapshot, store.sizeInUse)

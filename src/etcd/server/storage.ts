@@ -38,6 +38,7 @@ const decoder = new TextDecoder();
 
 export class Storage {
   private readonly disk: Disk;
+  private readonly compresses: boolean;
   private log!: Log;
   /** The last entry index of each WAL record. */
   private records: { record: number; lastEntry: number }[] = [];
@@ -45,19 +46,23 @@ export class Storage {
   /** Bytes written to the log since the newest snapshot. */
   bytesSinceSnapshot = 0;
   private snapshotting = false;
+  /** A leader's snapshot is being written. A local one would extend the segments that it replaces. */
+  private replacing = false;
   private identityIsSealed = true;
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, compresses = false) {
     this.disk = disk;
-    this.snapshot = new DiskSnapshot(disk);
+    this.compresses = compresses;
+    this.snapshot = new DiskSnapshot(disk, compresses);
   }
 
   /** Loads the WAL and snapshot. Rejects with CorruptLogError if anything is corrupt or missing. */
   async load(identity?: Identity): Promise<Loaded> {
+    // This waits for the previous process, which may still be replacing the snapshot.
+    this.log = await this.disk.openLog('wal');
     // Load the snapshot concurrently with the WAL.
     const loading = this.snapshot.load();
     loading.catch(() => {});
-    this.log = await this.disk.openLog('wal');
     const decoded = [];
     for (const { index, data } of await this.log.read()) {
       const record = decodeRecord(data);
@@ -87,7 +92,12 @@ export class Storage {
     if (snapshot) {
       const { head, chunks } = snapshot.data as SnapshotData;
       const { index, term, conf } = snapshot;
-      await this.snapshot.replace({ index, term, conf, head }, chunks);
+      this.replacing = true;
+      try {
+        await this.snapshot.replace({ index, term, conf, head }, chunks);
+      } finally {
+        this.replacing = false;
+      }
     }
     const reset = snapshot && { index: snapshot.index, term: snapshot.term };
     const bytes = encodeRecord({ hardState, entries, ...(reset ? { reset } : {}) });
@@ -106,7 +116,7 @@ export class Storage {
     { head, parts }: StateSnapshot,
     inUse: number,
   ): Promise<number> {
-    if (this.snapshotting || point.index <= this.snapshot.index) return 0;
+    if (this.busy || point.index <= this.snapshot.index) return 0;
     this.snapshotting = true;
     const bytesAtStart = this.bytesSinceSnapshot;
     try {
@@ -120,7 +130,7 @@ export class Storage {
   }
 
   get busy(): boolean {
-    return this.snapshotting;
+    return this.snapshotting || this.replacing;
   }
 
   private async dropCovered(index: number): Promise<void> {
@@ -209,10 +219,9 @@ export class Storage {
 
   private reset(): void {
     this.close();
-    this.snapshot.abandon();
     this.records = [];
     this.bytesSinceSnapshot = 0;
-    this.snapshot = new DiskSnapshot(this.disk);
+    this.snapshot = new DiskSnapshot(this.disk, this.compresses);
   }
 
   /** Rewrites a running member's full state after its disk was deleted. */
@@ -225,6 +234,7 @@ export class Storage {
   }
 
   close(): void {
+    this.snapshot.abandon();
     this.log?.close();
   }
 }

@@ -52,6 +52,10 @@ export async function collect(stream: ReadableStream<Uint8Array>): Promise<Uint8
 /** Checks the gzip magic number. A .gz file may arrive decompressed because of Content-Encoding. */
 export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
+export function gzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
+  return collect(streamOf(bytes).pipeThrough(new CompressionStream('gzip')));
+}
+
 /** Decompresses gzip. Rejects for invalid input. */
 export function gunzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
   return collect(streamOf(bytes).pipeThrough(new DecompressionStream('gzip')));

@@ -3,9 +3,14 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { CorruptLogError } from '../../../env/disk.ts';
 import type { DiskImage } from '../../../env/disk-image.ts';
 import { randomHex, seededRandom } from '../../../env/random.ts';
+import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
 import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { confOf } from '../../../etcd/raft/quorum.ts';
 import { EntryKind } from '../../../etcd/raft/types.ts';
+import { DiskSnapshot } from '../../../etcd/server/disk-snapshot.ts';
+import { takeSnapshot } from '../../../etcd/server/snapshot.ts';
+import { State } from '../../../etcd/server/state.ts';
 import { encodeRecord } from '../../../etcd/wal/records.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
@@ -57,6 +62,18 @@ test('a file has every blob and log of every process, and keeps their damage', a
   const disk = openIndexedDbDisk(diskOf(id, 'etcd-1'));
   await expect((await disk.openLog('wal')).read()).rejects.toThrow(CorruptLogError);
   expect(await (await disk.openLog('partition-1.wal')).append(Uint8Array.of(1))).toBe(5);
+});
+
+test('a file with a compressed snapshot has format 14', async () => {
+  const disk = createMemoryDisks().open('etcd-1');
+  const point = { index: 1, term: 1, conf: confOf(['1']), head: takeSnapshot(new State()).head };
+  await new DiskSnapshot(disk, true).replace(point, ['chunk']);
+  const blobs: DiskImage['blobs'] = new Map();
+  for (const name of await disk.list()) blobs.set(name, await disk.get(name));
+  const disks: ProcessDisks = new Map([['etcd-1', { blobs, logs: new Map() }]]);
+  const file = await pack(disks);
+  expect(gunzipSync(await file.arrayBuffer()).toString()).toContain('"format":14');
+  expect(await unpackSandbox(file)).toMatchObject({ processDisks: disks });
 });
 
 test('three members take little more room than one, although their records and snapshots differ', async () => {

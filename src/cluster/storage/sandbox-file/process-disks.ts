@@ -10,6 +10,7 @@
 import { type DiskImage, sizeOfImage } from '../../../env/disk-image.ts';
 import { withDisksPaused } from '../../../env/worker/disk-pause.ts';
 import { readDiskImage, writeDiskImage } from '../../../env/worker/indexeddb-image.ts';
+import { isGzippedChunk } from '../../../etcd/server/disk-snapshot.ts';
 import { diskOf, imageDiskOf } from '../names.ts';
 
 /** Disk images, by process name. */
@@ -24,6 +25,9 @@ const isNode = (process: string): boolean => !isEtcdMember(process);
 
 export const sizeOfDisks = (disks: ProcessDisks = new Map()): number =>
   [...disks.values()].reduce((sum, image) => sum + sizeOfImage(image), 0);
+
+export const hasCompressedSnapshot = (disks: ProcessDisks = new Map()): boolean =>
+  [...disks.values()].some(({ blobs }) => [...blobs].some(([name, blob]) => blob && isGzippedChunk(name, blob)));
 
 async function readDisks(id: string, isWanted: (process: string) => boolean): Promise<ProcessDisks> {
   const folder = diskOf(id);

@@ -17,7 +17,7 @@ import { namedFilesOf } from '../files/legacy-files.ts';
 import { storedConfig } from '../sandboxes/stored-config.ts';
 import { diskIndexOf, readDisks } from './disk-index.ts';
 import { checkFiles, fileIndexOf, readFiles } from './file-index.ts';
-import type { ProcessDisks } from './process-disks.ts';
+import { hasCompressedSnapshot, type ProcessDisks } from './process-disks.ts';
 import {
   DamagedSandboxError,
   type DataIndex,
@@ -61,7 +61,7 @@ export function sizeOfData({ disks = [], blobs = [] }: Partial<DataIndex>): numb
 }
 
 const kind = 'DrydockSandbox';
-const format = 13;
+const format = 14;
 /** The longest string that V8 can hold. */
 const maxJsonSize = 2 ** 29;
 /** Larger than the chunks of Blob.stream(), each of which can take seconds on a busy machine. */
@@ -69,6 +69,7 @@ const sliceSize = 512 * 1024;
 
 /** The oldest format that can hold the content. Each test is for a feature that its format introduced. */
 function formatOf(content: SandboxContent | SandboxRecipe): number {
+  if ('kept' in content && hasCompressedSnapshot(content.processDisks)) return 14;
   if (!('kept' in content) && content.data) return 13;
   const config = 'kept' in content ? storedConfig((key) => content.kept[key] ?? null) : content.config;
   // A stored configuration has not been validated.
