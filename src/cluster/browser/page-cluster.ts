@@ -6,6 +6,7 @@
 import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { randomInt, randomUuid } from '../../env/random.ts';
 import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
+import type { DetailedEstimate } from '../../env/storage-estimate.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { Cluster } from '../cluster.ts';
@@ -56,6 +57,7 @@ export interface PageClusterOptions extends Pick<OfflineOptions, 'saveLessons'> 
 
 /** Polling interval for a node image that is still being built, in real ms. */
 const imagePollInterval = 4000;
+const implausibleFileBytes = 100e6;
 
 /** Starts or follows the cluster. Rejects with advice if the browser lacks a required feature. */
 export async function startPageCluster(options: PageClusterOptions): Promise<Cluster> {
@@ -125,7 +127,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   }
   const config = configNow(options);
   const wantsLinux = !options.small && !dockerLink;
-  const image = wantsLinux && (await findNodeImage(options.base));
+  const [image] = await Promise.all([wantsLinux && findNodeImage(options.base), repairUsage().catch(() => {})]);
   const clockKey = `drydock/clock/${config.name}`;
   const clockOffset = Math.max(0, Number(readSetting(clockKey) ?? 0) || 0);
   const seed = unusedSeed();
@@ -234,6 +236,13 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
       registerServiceWorker(cluster, { ...options, nodeImage }),
     );
   return cluster;
+}
+
+/** Resets Chromium's count of the site's files if it is more than journals and scratch files usually take. */
+async function repairUsage(): Promise<void> {
+  const { usageDetails }: DetailedEstimate = await navigator.storage.estimate();
+  if ((usageDetails?.fileSystem ?? 0) < implausibleFileBytes) return;
+  await (await import('../../env/worker/opfs-repair.ts')).repairOpfsUsage();
 }
 
 /** Marks the sandbox's seed as used. Returns it only at the sandbox's first start. */

@@ -7,17 +7,18 @@ import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
 import { hasDatabase } from '../indexeddb-connection.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
-import { journalsOf, removeJournals, withJournal } from './journal.ts';
+import { journalLock, journalsOf, ownerOfJournal, removeJournals, withJournal } from './journal.ts';
 import { OpfsFolder } from './opfs-folder.ts';
+import { removeFilesInWorker } from './remove-files.ts';
 
-export const journalFolder: SegmentFolder = new OpfsFolder('journals');
+export const journalFolder = new OpfsFolder('journals');
 const stores = ['records', 'next', 'blobs'] as const;
 
 /** Prepended to the name of a disk that is set aside, so that replacing a sandbox does not delete it. */
 export const damagedPrefix = 'damaged/';
 
 /** The database is created on first use. */
-export function openIndexedDbDisk(name: string, journals = journalFolder): Disk {
+export function openIndexedDbDisk(name: string, journals: SegmentFolder = journalFolder): Disk {
   return new IndexedDbDisk(name, journals);
 }
 
@@ -38,10 +39,16 @@ export function lockDisk(name: string): void {
   void navigator.locks.request(`disk ${name}`, () => new Promise(() => {}));
 }
 
+async function heldDiskLocks(prefix = ''): Promise<string[]> {
+  const { held = [] } = await navigator.locks.query();
+  return held.flatMap(({ name }) => (name?.startsWith(`disk ${prefix}`) ? [name] : []));
+}
+
+export const isAnyDiskLocked = async (): Promise<boolean> => (await heldDiskLocks()).length > 0;
+
 /** Resolves when every thread that held one of these disks has ended. */
 export async function waitForDiskLocks(prefix: string): Promise<void> {
-  const { held = [] } = await navigator.locks.query();
-  const names = held.flatMap(({ name }) => (name?.startsWith(`disk ${prefix}`) ? [name] : []));
+  const names = await heldDiskLocks(prefix);
   await Promise.all(names.map((name) => navigator.locks.request(name, () => {})));
 }
 
@@ -56,6 +63,12 @@ export async function deleteIndexedDbDisks(prefix: string, except: readonly stri
       if (name && shouldDelete(name)) await deleteDB(name);
     }),
   );
+  const journals = (await journalFolder.list().catch(() => [])).filter((name) =>
+    shouldDelete(ownerOfJournal(name).disk),
+  );
+  if (journals.length === 0) return;
+  await removeFilesInWorker(journalFolder.name, journals);
+  // Whatever the worker could not remove.
   await removeJournals(journalFolder, shouldDelete);
 }
 
@@ -72,7 +85,9 @@ class IndexedDbDisk implements Disk {
 
   openLog(name: string): Promise<Log> {
     const backing = new IndexedDbLog(this.connection, name, this.locate('log', name));
-    return withJournal(backing, this.journals, this.name);
+    return navigator.locks.request(journalLock, { mode: 'shared' }, () =>
+      withJournal(backing, this.journals, this.name),
+    );
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {

@@ -2,16 +2,17 @@
 
 import { CorruptLogError, type LogRecord } from '../disk.ts';
 import type { DiskImage, LogImage } from '../disk-image.ts';
+import type { SegmentFolder } from '../disk-segments.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { journalFolder } from './indexeddb-disk.ts';
 import { IndexedDbLog, packRows } from './indexeddb-log.ts';
-import { readWithJournal } from './journal.ts';
+import { journalLock, readWithJournal } from './journal.ts';
 
 /** Has no checksum, so it reads as a damaged blob or record. */
 const damagedValue = new Uint8Array();
 
 /** The database must exist, and nothing may write to it meanwhile. Works when storage is full. */
-export async function readDiskImage(name: string, journals = journalFolder): Promise<DiskImage> {
+export async function readDiskImage(name: string, journals: SegmentFolder = journalFolder): Promise<DiskImage> {
   const connection = new Reconnecting(name);
   async function readBlob(blob: string): Promise<[string, Uint8Array | undefined]> {
     const sealed = await connection.use((database) => database.get('blobs', blob).catch(ignoreUnreadable));
@@ -19,7 +20,8 @@ export async function readDiskImage(name: string, journals = journalFolder): Pro
   }
   async function readLog(log: string): Promise<[string, LogImage]> {
     try {
-      const records = await readWithJournal(new IndexedDbLog(connection, log, name), journals, name);
+      const read = () => readWithJournal(new IndexedDbLog(connection, log, name), journals, name);
+      const records = await navigator.locks.request(journalLock, { mode: 'shared' }, read);
       return [log, { records, isDamaged: false }];
     } catch (error) {
       if (!(error instanceof CorruptLogError)) throw error;

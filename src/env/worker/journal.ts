@@ -31,6 +31,9 @@ const limits = { records: 128, bytes: 512 << 10, bytesOfRecord: 32 << 10 };
 
 const journalIdRange = 2 ** 48;
 
+/** A Web Lock: shared while a journal is being opened or read, and exclusive while journals are detached. */
+export const journalLock = 'drydock/journals';
+
 /**
  * Opens `backing` with a journal, or without if it has none and none can be created. Rejects if its journal is
  * unreadable.
@@ -62,17 +65,42 @@ export async function withJournal(backing: BackingLog, folder: SegmentFolder, di
 export async function readWithJournal(backing: BackingLog, folder: SegmentFolder, disk: string): Promise<LogRecord[]> {
   const number = await backing.journal();
   if (number === undefined) return backing.read();
-  const { name, location, fileExists } = journalFile(folder, disk, backing.name, number);
-  if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
-  const bytes = await (folder.peek?.(name) ?? readWholeFile(folder, name));
-  await backing.findEnd();
-  const pending = await pendingRecords(backing, bytes, location);
+  const pending = await peekPending(backing, folder, journalFile(folder, disk, backing.name, number));
   try {
     return [...(await backing.read()), ...pending];
   } catch (error) {
     if (!(error instanceof CorruptLogError)) throw error;
     throw new CorruptLogError(disk, error.message, [...error.readable, ...pending]);
   }
+}
+
+/**
+ * Moves the records of a journal that nothing has open to `backing`, which no longer needs the file afterwards. Rejects
+ * if the journal is unreadable.
+ */
+export async function detachJournal(backing: BackingLog, folder: SegmentFolder, disk: string): Promise<void> {
+  const number = await backing.journal();
+  if (number === undefined) return;
+  const pending = await peekPending(backing, folder, journalFile(folder, disk, backing.name, number));
+  if (pending.length > 0) await backing.appendAll(pending.map(({ data }) => data));
+  await backing.setJournalId(undefined);
+}
+
+async function peekPending(
+  backing: BackingLog,
+  folder: SegmentFolder,
+  { name, location, fileExists }: ReturnType<typeof journalFile>,
+): Promise<LogRecord[]> {
+  if (!(await fileExists())) throw new CorruptLogError(location, 'the file is missing', await readableOf(backing));
+  const bytes = await (folder.peek?.(name) ?? readWholeFile(folder, name));
+  await backing.findEnd();
+  return pendingRecords(backing, bytes, location);
+}
+
+/** The disk and the log to which a journal file belongs. */
+export function ownerOfJournal(name: string): { disk: string; log: string } {
+  const [disk = '', log = ''] = name.split(' ').map(decodeURIComponent);
+  return { disk, log };
 }
 
 function journalFile(folder: SegmentFolder, disk: string, log: string, number: number) {
@@ -118,8 +146,7 @@ export async function journalsOf(folder: SegmentFolder, disk: string, numbers: n
 export async function sizeOfJournals(folder: SegmentFolder, includes: (disk: string) => boolean): Promise<number> {
   let size = 0;
   for (const name of await folder.list().catch(() => [])) {
-    const [disk = ''] = name.split(' ').map(decodeURIComponent);
-    if (!includes(disk)) continue;
+    if (!includes(ownerOfJournal(name).disk)) continue;
     const bytes = await folder.peek?.(name).catch(() => undefined);
     size += bytes?.length ?? 0;
   }
@@ -132,7 +159,7 @@ export async function removeJournals(
   shouldDelete: (disk: string, log: string) => boolean,
 ): Promise<void> {
   const removals = (await folder.list().catch(() => [])).map(async (name) => {
-    const [disk = '', log = ''] = name.split(' ').map(decodeURIComponent);
+    const { disk, log } = ownerOfJournal(name);
     if (shouldDelete(disk, log)) await folder.remove(name);
   });
   await Promise.allSettled(removals);

@@ -21,13 +21,13 @@ async function openAccess(file: FileSystemFileHandle): Promise<FileSystemSyncAcc
 }
 
 export class OpfsFolder implements SegmentFolder {
-  private readonly name: string;
+  readonly name: string;
 
   constructor(name: string) {
     this.name = name;
   }
 
-  private async handle(): Promise<FileSystemDirectoryHandle> {
+  async handle(): Promise<FileSystemDirectoryHandle> {
     return (await navigator.storage.getDirectory()).getDirectoryHandle(this.name, { create: true });
   }
 
@@ -71,7 +71,18 @@ export class OpfsFolder implements SegmentFolder {
     };
   }
 
+  /**
+   * Rejects if the file is open. A worker first empties it, because Chromium would subtract bytes from the site's usage
+   * that it never added (opfs-repair.ts).
+   */
   async remove(name: string): Promise<void> {
-    await (await this.handle()).removeEntry(name);
+    const folder = await this.handle();
+    const access = await (await folder.getFileHandle(name)).createSyncAccessHandle?.();
+    try {
+      access?.truncate(0);
+    } finally {
+      access?.close();
+    }
+    await folder.removeEntry(name);
   }
 }

@@ -5,8 +5,9 @@
 
 import type { OffloadBytes } from '../../lib/encoding/bytes.ts';
 import { collectGarbageSoon } from '../gc.ts';
+import { OpfsFolder } from './opfs-folder.ts';
 
-const folderName = 'scratch';
+const folder = new OpfsFolder('scratch');
 /** Bytes of the origin's quota that must be free. */
 const minFreeBytes = 1 << 30;
 
@@ -43,12 +44,9 @@ async function write(bytes: Uint8Array): Promise<FileSystemSyncAccessHandle | un
 }
 
 async function openNew(): Promise<FileSystemSyncAccessHandle | undefined> {
-  const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle(folderName, { create: true });
-  const names: string[] = [];
-  for await (const name of folder.keys()) names.push(name);
   // Removal fails for files that are open.
-  await Promise.allSettled(names.map((name) => folder.removeEntry(name)));
+  await Promise.allSettled((await folder.list()).map((name) => folder.remove(name)));
   const { quota = 0, usage = 0 } = await navigator.storage.estimate();
   if (quota - usage < minFreeBytes) return undefined;
-  return (await folder.getFileHandle(crypto.randomUUID(), { create: true })).createSyncAccessHandle();
+  return (await (await folder.handle()).getFileHandle(crypto.randomUUID(), { create: true })).createSyncAccessHandle();
 }

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { onMount, tick } from 'svelte';
   import { addonStatePath } from '../../api/addon-state.ts';
+  import { estimateStorage } from '../../env/storage-estimate.ts';
   import { manualUrl } from '../../lib/manual.ts';
   import { parseReportUrl, reportUrlMeta } from '../../lib/report-url.ts';
   import { version } from '../../lib/version.ts';
@@ -20,7 +21,7 @@
   let field = $state<HTMLTextAreaElement>();
 
   async function readStorage() {
-    storage = await navigator.storage.estimate();
+    storage = await estimateStorage();
   }
 
   async function readAddons(signal: AbortSignal) {

@@ -9,6 +9,7 @@
     type Sandbox,
     switchSandbox,
   } from '../../cluster/storage/sandboxes/list.ts';
+  import { estimateStorage } from '../../env/storage-estimate.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import { messageOf } from '../../lib/errors.ts';
   import { download } from '../common/download.ts';
@@ -63,7 +64,7 @@
   }
 
   async function measure(all: string[]) {
-    estimate = await navigator.storage?.estimate?.().catch(() => undefined);
+    estimate = await estimateStorage().catch(() => undefined);
     await sizes.measure(all);
   }
 

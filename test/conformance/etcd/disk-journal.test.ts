@@ -5,8 +5,11 @@ import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';
 import { CorruptLogError, FullDiskError, type Log } from '../../../src/env/disk.ts';
 import type { SegmentFile, SegmentFolder } from '../../../src/env/disk-segments.ts';
+import { Reconnecting } from '../../../src/env/worker/indexeddb-database.ts';
 import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
 import { readDiskImage } from '../../../src/env/worker/indexeddb-image.ts';
+import { IndexedDbLog } from '../../../src/env/worker/indexeddb-log.ts';
+import { detachJournal } from '../../../src/env/worker/journal.ts';
 import { concat } from '../../../src/lib/encoding/bytes.ts';
 import { deletedSuite, diskSuite } from './disk-suite.ts';
 
@@ -220,4 +223,23 @@ test('drops exactly the requested records, regardless of row boundaries', async 
       const records = await (await open()).read();
       expect(records.map(({ index, data }) => [index, data[0]])).toEqual(left.map((number) => [number, number]));
     }
+});
+
+const detach = (name: string, folder: Folder) =>
+  detachJournal(new IndexedDbLog(new Reconnecting(name), 'wal', name), folder, name);
+
+test('a detached journal can be deleted', async () => {
+  const { name, folder, open, readAfterRestart } = setUp();
+  await write(await open(), upTo(150));
+  await detach(name, folder);
+  folder.files.clear();
+  expect(await readAfterRestart()).toEqual(upTo(150));
+});
+
+test('a damaged journal is not detached', async () => {
+  const { name, folder, open } = setUp();
+  await write(await open(), upTo(3));
+  folder.only.bytes[17]! ^= 1;
+  await expect(detach(name, folder)).rejects.toThrow(CorruptLogError);
+  await expect(open()).rejects.toThrow(CorruptLogError);
 });
