@@ -170,6 +170,7 @@ test('Reset starts without the progress; Show me asks, shows differences, solves
   await button('Apply the solution').click();
   await expect(task(/Lower the CPU request/)).toContainText('(passed)');
   await expect(solution).toContainText('The solution was applied.');
+  await expect(button('Hide the solution')).toBeFocused();
   expect(await manifest()).not.toContain('cpu: "64"');
   await expect(page.getByRole('button', { name: /^Step 1.*done/ })).toBeVisible();
   await expect(page.getByRole('button', { name: /^Step 4: [^(]*$/ })).toBeVisible();

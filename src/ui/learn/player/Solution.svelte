@@ -46,6 +46,11 @@
     section.focus({ preventScroll: true });
     reveal(section, 'start');
   }
+
+  /** The button that applied the solution disappears when it is done. */
+  function keepFocus(button: HTMLElement) {
+    if (stage === 'applied' && document.activeElement === document.body) button.focus({ preventScroll: true });
+  }
 </script>
 
 {#snippet names(all: readonly string[])}
@@ -156,7 +161,7 @@
         </button>
       {/if}
       {#if !isApplying}
-        <button type="button" class="btn" onclick={() => session.showMe?.close()}>
+        <button type="button" class="btn" onclick={() => session.showMe?.close()} {@attach keepFocus}>
           {stage === 'asking' ? 'Keep trying' : 'Hide the solution'}
         </button>
       {/if}
