@@ -71,7 +71,7 @@ const folderLayers = {
     ['whatif'],
     ['share'],
     ['views'],
-    ['faults', 'kubeadm', 'rewind'],
+    ['faults', 'kubeadm', 'learners', 'rewind'],
     ['diagnosis', 'sandboxes', 'timeline'],
     ['glossary'],
     ['addons'],
@@ -183,6 +183,13 @@ module.exports = {
       comment: 'move what the product needs out of testing/',
       from: { path: '^(src|workers|lessons)/', pathNot: testCode },
       to: { path: [testCode, '^(scripts|test)/'] },
+    },
+    {
+      name: 'storage-has-one-interface',
+      severity: 'error',
+      comment: 'import index.ts, or operations.ts for what is loaded on demand',
+      from: { path: '^src/(ui|lessons)/', pathNot: testCode },
+      to: { path: '^src/cluster/storage/', pathNot: '^src/cluster/storage/(index|operations)\\.ts$' },
     },
     {
       name: 'only-ui-imports-monaco-and-svelte',

@@ -30,6 +30,7 @@ const nodeProject = (
     include,
     environment: 'node',
     testTimeout: 60_000,
+    setupFiles: ['scripts/test/isolate-records.ts'],
     // by default Vitest reserves one core, which is half of a small machine
     maxWorkers: Number(process.env.DRYDOCK_TEST_WORKERS ?? availableParallelism()),
     // Files share their worker's modules, which saves two thirds of the work. No test may leave module state changed.

@@ -4,7 +4,6 @@
 // First, because it keeps the other modules of a figure from reading storage.
 import './ui/state/figure-mode.ts';
 import type { Cluster } from './cluster/cluster.ts';
-import { loadValuesBeforeAddingKeys } from './cluster/storage/site/firefox-storage.ts';
 import { startPage } from './ui/app/main.ts';
 import { isFigure } from './ui/state/figure-mode.ts';
 
@@ -18,8 +17,6 @@ async function preloadApply(cluster: Cluster): Promise<void> {
 }
 
 function startFullPage(): void {
-  if (navigator.userAgent.includes('Firefox/')) loadValuesBeforeAddingKeys();
-
   const lessons = async () => (await import('./lessons/index.ts')).lessonCatalog;
 
   void startPage({

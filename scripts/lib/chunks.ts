@@ -11,7 +11,7 @@ const optional =
 /** The dynamic imports of a first visit, which should load little unused code. */
 const startup = [
   /\/ui\/figure\/(main|mount)\.ts$/,
-  /\/(offline|authority|indexeddb-disk|migrate-files|stuck|xterm|monaco|shell\/index)\.ts$/,
+  /\/(offline|authority|indexeddb-disk|stuck|xterm|monaco|shell\/index)\.ts$/,
   /\/(Terminals|Scrubber|Shortcuts|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
   /\/(PageTitle|StuckBanner|Links|ResourceGroups)\.svelte$/,
   /\/translation\/guard\.ts$/,
@@ -90,7 +90,7 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
       const ofFigure = lazy.filter(isOfFigure);
       // Stands for a figure's start, which should load little of the page's other code.
       const starts = ofFigure.filter(({ weight }) => weight > 1).map(({ id }) => id);
-      const standIn = { id: '', size: 0, imports: [...closure(starts, importsOf)], entry: 'figure', weight: 16 };
+      const standIn = { id: '', size: 0, imports: [...closure(starts, importsOf)], entry: 'figure', weight: 32 };
       const merged = [
         [...lazy.filter((module) => !isOfFigure(module)), ...(starts.length > 0 ? [standIn] : [])],
         ofFigure,

@@ -57,5 +57,6 @@ export class Connection<Schema extends DBSchema> {
   }
 }
 
-export const hasDatabase = async (name: string): Promise<boolean> =>
-  (await indexedDB.databases()).some((database) => database.name === name);
+export const databaseNames = async (): Promise<string[]> => (await indexedDB.databases()).map(({ name = '' }) => name);
+
+export const hasDatabase = async (name: string): Promise<boolean> => (await databaseNames()).includes(name);

@@ -14,7 +14,8 @@ import { loadModule } from '../env/load-module.ts';
 import { messageOf } from '../lib/errors.ts';
 import { parseScript } from '../lib/shell-parser.ts';
 import { builtins } from './builtins/builtins.ts';
-import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, hintAfterError, out } from './command.ts';
+import { type CommandHistory, runHistory } from './builtins/history.ts';
+import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, hintAfterError } from './command.ts';
 import { findAllInPath, findInPath } from './commands/bash.ts';
 import { runFile } from './commands/executable.ts';
 import { runOnNode } from './commands/ssh/node-commands.ts';
@@ -124,15 +125,13 @@ async function runText(source: string, run: CommandContext): Promise<number> {
 }
 
 export class Shell extends SessionStack {
-  /** `textCommands` are further commands that print a text, such as `history`. */
-  constructor(textCommands: Record<string, () => string> = {}) {
+  /** Without a `history`, as in the console, there is no such command. */
+  constructor(history?: CommandHistory) {
     super({
       script: runText,
       async words(words, run) {
-        const [name = ''] = words;
-        if (!Object.hasOwn(textCommands, name)) return await runWords(words, run);
-        out(run, textCommands[name]!());
-        return 0;
+        const [name, ...args] = words;
+        return history && name === 'history' ? runHistory(args, history, run) : await runWords(words, run);
       },
     });
   }

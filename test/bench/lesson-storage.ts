@@ -17,6 +17,7 @@ import type { Lesson } from '../../src/lessons/format/format.ts';
 import { backUp, restore } from '../compatibility/upgrade/backup.ts';
 import { browsing, serving } from '../compatibility/upgrade/processes.ts';
 import { click, desktop, expect, openTab, phone, shell, textOf, textsOf, visit } from '../compatibility/upgrade/tab.ts';
+import { readRecords } from '../e2e/learner-database.ts';
 
 const { values, positionals } = parseArgs({ strict: false, allowPositionals: true });
 const ids = positionals.length > 0 ? selectLessons(positionals) : lessonFolders();
@@ -75,8 +76,7 @@ async function printStorage(page: Page): Promise<void> {
     usageDetails: Record<string, number>;
   };
   const parts = Object.entries(usageDetails).map(([area, bytes]) => `${area} ${megabytes(bytes)}`);
-  const characters = await page.evaluate(() => Object.entries(localStorage).flat().join('').length);
-  console.log(`Storage: ${parts.join(', ')}, localStorage ${megabytes(characters)}`);
+  console.log(`Storage: ${parts.join(', ')}`);
 }
 
 /** What Learn shows, which leaves out caches and the data that the browser has yet to discard. */
@@ -102,7 +102,7 @@ const profile = String(values['profile'] ?? join(scratch, 'source'));
 await serving({ build: String(values['directory'] ?? 'dist'), port, profile: scratch }, async (url) => {
   const file = await browsing('chromium', profile, async (browser) => {
     const page = await openTab(browser, url, viewport);
-    const stored = await page.evaluate(() => Object.values(localStorage).join());
+    const stored = JSON.stringify(await readRecords(page, 'sandboxes'));
     for (const id of ids) if (!stored.includes(`"owner":"${id}@`)) await take(page, url, (await loadFolder(id)).lesson);
     await openHome(page, url);
     await printStorage(page);

@@ -4,6 +4,7 @@
 import { preview } from 'vite';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { storeConfig } from '../e2e/learner-database.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import { type Cluster, whenReady } from './loops-cluster.ts';
 
@@ -14,9 +15,7 @@ export async function startInPage(nodes: number, cores?: number): Promise<Cluste
   const browser = await openBareBrowser(cores);
   const workers = Array.from({ length: nodes }, () => ({ role: 'worker', runtime: 'hollow' }));
   const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, ...workers] };
-  // Any document of the origin can store the configuration before the page reads it.
-  await browser.goto(`${url}icon.svg`);
-  await browser.evaluate((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
+  await storeConfig(browser, config, url);
   await browser.goto(url);
   await browser.waitFor(() => window.drydock?.cluster?.processes().every(({ state }) => state === 'running') === true);
   const cluster = await whenReady(nodes, {

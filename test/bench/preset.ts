@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { allNodes, type ClusterConfig, defaultClusterConfig, kubeadmConfig } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
+import { storeConfig } from '../e2e/learner-database.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import { median } from './median.ts';
 
@@ -12,11 +12,7 @@ async function measure(url: string, config: ClusterConfig, visit: Visit) {
   const page = await openBareBrowser();
   const start = async () => (await visit(page, url, allNodes(config).length)).ready;
   try {
-    await page.goto(new URL('node/manifest.json', url).href);
-    await page.evaluate(({ key, value }) => localStorage.setItem(key, value), {
-      key: configKey,
-      value: JSON.stringify(config),
-    });
+    await storeConfig(page, config, url);
     const first = await start();
     await sleep(15_000);
     const { memory, page: privateMemory } = page.usage();

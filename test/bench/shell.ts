@@ -45,6 +45,7 @@ try {
     for (const { server, results } of builds) {
       const url = server.resolvedUrls!.local[0]!;
       await page.goto(`${url}icon.svg`);
+      // The format of 0.7, which earlier builds read too.
       await page.evaluate((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
       await page.goto(url);
       await page.waitFor(() => 'drydock' in window);

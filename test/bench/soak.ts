@@ -11,6 +11,7 @@ import { preview } from 'vite';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { storeConfig } from '../e2e/learner-database.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';
 import type { Usage } from './browser-usage.ts';
 
@@ -56,10 +57,7 @@ async function open(page: BareBrowser, url: string): Promise<void> {
     const nodes = defaultClusterConfig.nodes.map((node) =>
       node.role === 'worker' ? { ...node, runtime: 'hollow' } : node,
     );
-    // a file of the same site that starts no cluster
-    await page.goto(`${url}node/manifest.json`);
-    const config = JSON.stringify({ ...defaultClusterConfig, nodes });
-    await page.evaluate((text) => localStorage.setItem('drydock/config', text), config);
+    await storeConfig(page, { ...defaultClusterConfig, nodes }, url);
   }
   await page.goto(url);
   await page.waitFor(() => 'drydock' in window);

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { type Browser, chromium, errors, type Page } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { storeConfig } from '../e2e/learner-database.ts';
 import { serve } from '../suites/editor/serve.ts';
 import { median } from './median.ts';
 
@@ -94,10 +94,7 @@ async function measure(browser: Browser, dist: string) {
       ...defaultClusterConfig,
       nodes: [{ role: 'control-plane' }, { role: 'worker', runtime: 'hollow' }],
     };
-    await page.addInitScript(([key, value]) => localStorage.setItem(key, value), [
-      configKey,
-      JSON.stringify(config),
-    ] as const);
+    await storeConfig(page, config, url);
     await page.goto(url);
     await page.getByText(/^\d+ nodes? ready/).waitFor();
     await page.evaluate((text) => window.drydock.files.write('bench.yaml', text), manifest);

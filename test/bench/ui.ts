@@ -21,6 +21,7 @@ import type { TraceEvent } from '../../src/trace/event.ts';
 import { History } from '../../src/trace/history.ts';
 import { TraceLog } from '../../src/trace/log.ts';
 import type {} from '../../src/ui/app/automation.ts';
+import { storeConfig } from '../e2e/learner-database.ts';
 import { median } from './median.ts';
 import { compareTyping } from './ui-editor.ts';
 import { compareViews } from './ui-views.ts';
@@ -126,7 +127,7 @@ async function answers(browser: BrowserContext, url: string): Promise<void> {
   const page = await browser.newPage();
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };
   const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, worker, worker] };
-  await page.addInitScript((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
+  await storeConfig(page, config, url);
   await page.goto(url);
   await page.waitForFunction(() => 'drydock' in window);
   await page.evaluate(() => window.drydock.ready);

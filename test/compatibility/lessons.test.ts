@@ -2,13 +2,15 @@
 // each step of a release, its task IDs and its questions as "block index:choices", with x for a correct choice.
 
 import { expect, test } from 'vitest';
-import { readReport } from '../../src/cluster/storage/learner/work.ts';
+import { readReport } from '../../src/cluster/learner/work-report.ts';
+import { oldAttempt } from '../../src/cluster/storage/testing/old-progress.ts';
 import { lessonCatalog, loadLesson } from '../../src/lessons/index.ts';
 import { currentId } from '../../src/lessons/progress/former-ids.ts';
 import { writeProgress } from '../../src/lessons/progress/progress-file.ts';
+import { progressKey } from '../../src/lessons/progress/record.ts';
 import { requiredTasks } from '../../src/lessons/progress/revisions.ts';
 import { readStudent } from '../../src/lessons/progress/student.ts';
-import { progressKey, readProgress, viewLesson } from '../../src/lessons/render/view.ts';
+import { viewLesson } from '../../src/lessons/render/view.ts';
 import released from './released-lessons.json' with { type: 'json' };
 import renamed from './released-lessons-2.json' with { type: 'json' };
 
@@ -20,10 +22,10 @@ const questionsOf = (step: string) =>
 
 test.each([...Object.entries(released), ...Object.entries(renamed)])('stored progress of %s', async (id, steps) => {
   const { lesson } = await loadLesson(id);
-  if (id in released) expect(progressKey(lesson.id)).toBe(`lesson/${id}`);
+  if (id in released) expect(progressKey(lesson.id)).toBe(id);
   const passed = steps.flatMap(tasksOf);
   for (const [at, step] of steps.entries()) {
-    const open = (answers = {}) => viewLesson(lesson, readProgress({ step: at, passed, answers }), plain);
+    const open = (answers = {}) => viewLesson(lesson, oldAttempt({ step: at, passed, answers }), plain);
     const { step: index, steps: shown } = open();
     expect(lesson.steps[index]?.revision).toBeUndefined();
     const tasks = shown[index]?.tasks.filter(({ state }) => state === 'passed');
@@ -41,7 +43,7 @@ test.each([...Object.entries(released), ...Object.entries(renamed)])('stored pro
     }
   }
   const summary = course.filter((each) => each.id === lesson.id);
-  expect(summary.flatMap((each) => requiredTasks(each, readProgress({ passed })))).toEqual(passed);
+  expect(summary.flatMap((each) => requiredTasks(each, oldAttempt({ passed })))).toEqual(passed);
 });
 
 test('progress files are read and written with the released IDs', () => {

@@ -3,6 +3,7 @@
 import { expect, type Locator, type Page } from '@playwright/test';
 import { choose, ok, openPage, patiently, seeOnScreen } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { storeLessons } from './learner-database.ts';
 import { enterLesson, goToHash } from './lessons.ts';
 import { smallCluster, withoutLinux } from './options.ts';
 import { axeProblems, contrastRatio, hiddenFocusStops, sidewaysContent, textCutBySpacing } from './wcag-checks.ts';
@@ -278,8 +279,7 @@ test.describe('in an exam', () => {
     page = examPage;
     const task = `---\ntitle: A task\nsummary: One object.\nminutes: 2\ndomains: {ckad: environment}\nrevisit: probes\n---
 ## Task\n\nCreate a ConfigMap.\n\n- [ ] \`exists\` It exists.\n  - check: ConfigMap/settings in @{ns}\n`;
-    const collection = JSON.stringify({ name: 'tasks', address: '', texts: { 'a/lesson.md': task } });
-    await page.addInitScript((text) => localStorage.setItem('drydock/lessons-brought', text), collection);
+    await storeLessons(page, { 'a/lesson.md': task });
     await page.goto('/#exam/ckad/week-2/~');
     await page.getByLabel('50% extra time').check();
     await button('Start in a new cluster').click();

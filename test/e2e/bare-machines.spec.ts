@@ -4,6 +4,7 @@ import { expect, type Page } from '@playwright/test';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import { ok, patiently, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { leavePage, removeSettings, storeConfig } from './learner-database.ts';
 
 const shell = (page: Page, line: string) => page.evaluate((text) => window.drydock.shell(text), line);
 
@@ -18,10 +19,7 @@ const prints = (page: Page, line: string, pattern: RegExp) => waitFor(page, line
 
 test('kubeadm builds a cluster from bare machines', { tag: '@release' }, async ({ page }) => {
   test.setTimeout(600_000);
-  await page.addInitScript(
-    (config) => localStorage.setItem('drydock/config', config),
-    JSON.stringify(kubeadmConfig({ workers: 1, bare: true })),
-  );
+  await storeConfig(page, kubeadmConfig({ workers: 1, bare: true }));
   await page.goto('/');
   const banner = page.getByRole('region', { name: 'Cluster setup' });
   await patiently(banner).toContainText('These machines are not a cluster yet');
@@ -67,8 +65,9 @@ test('kubeadm builds a cluster from bare machines', { tag: '@release' }, async (
     await page.evaluate(async () => {
       const { storage } = await window.drydock.ready;
       await storage?.open(await storage.save());
-      for (const key of Object.keys(localStorage)) if (key.includes('drydock/pki/')) localStorage.removeItem(key);
     });
+    await leavePage(page);
+    await removeSettings(page, 'pki');
     await page.goto('/');
     await prints(page, 'exec deploy/web -- curl -sm 10 http://web', /Welcome to nginx/);
     // Until the controller manager has acquired its Lease, nothing signs a new token.

@@ -1,45 +1,11 @@
 // A class on the local network: a student joins by the link, passes a task, and the teacher's board shows it by itself.
 
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { classServer } from './class-server.ts';
 import { patiently as expect, ok, shareLink } from './drydock.ts';
 import { test } from './fixtures.ts';
 import { enterLesson } from './lessons.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'drydock-class-'));
-let server: ChildProcess | undefined;
-test.afterAll(() => {
-  server?.kill();
-  rmSync(folder, { recursive: true, force: true });
-});
-
-const env = { ...process.env, XDG_STATE_HOME: folder, LOCALAPPDATA: folder };
-const erase = () => spawnSync(process.execPath, ['scripts/drydock.mjs', 'class', '--erase'], { env }).status;
-
-async function kill(): Promise<void> {
-  if (server?.kill()) await once(server, 'exit');
-}
-
-/** Returns the students' link and the board's. */
-async function serve(port = '0'): Promise<string[]> {
-  let printed = '';
-  const flags = [
-    'class',
-    '--host=127.0.0.1',
-    `--port=${port}`,
-    '--offline',
-    `--directory=${process.env['E2E_DIST'] ?? 'dist'}`,
-  ];
-  server = spawn(process.execPath, ['scripts/drydock.mjs', ...flags], { env });
-  server.stdout?.on('data', (text) => {
-    printed += text;
-  });
-  await expect.poll(() => printed).toContain('Ctrl-C');
-  return printed.match(/http:\S+/g) ?? [];
-}
+const { serve, kill, erase } = classServer();
 
 test('the teacher sees each student and passed task live; a student sees no others', async ({ browser }) => {
   test.setTimeout(300_000);

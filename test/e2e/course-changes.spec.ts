@@ -2,11 +2,13 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { recordOfWork } from '../../src/cluster/learner/progress.ts';
 import { lessonStash } from '../../src/files/path.ts';
 import { cacheControl } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { leavePage, readRecords, readSettings, removeSettings, writeRecords } from './learner-database.ts';
 import { enterLesson } from './lessons.ts';
 
 // A narrow window gets hollow nodes.
@@ -29,6 +31,9 @@ async function visit(page: Page, url: string): Promise<void> {
   await page.goto(host.url(url));
 }
 
+const readPasses = async (page: Page) =>
+  Object.values(await readRecords(page, 'lessons')).flatMap((progress) => recordOfWork(progress).passed);
+
 /** Edits the lesson's file, and passes its first task. */
 async function work(page: Page): Promise<void> {
   await lessonOpens(page);
@@ -36,7 +41,7 @@ async function work(page: Page): Promise<void> {
   await page.evaluate(() => window.drydock.shell('echo "# mine" >> campus-web.yaml; sync'));
   await ok(page, 'apply -f campus-web.yaml');
   await waitFor(page, 'get deployment campus-web', (stdout) => stdout.includes('1/1'));
-  await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain('deployed');
+  await expect.poll(() => readPasses(page)).toContain('deployed');
 }
 
 test.beforeEach(() => void host.drydock('init', 'course'));
@@ -136,13 +141,14 @@ test('a running paper keeps its task, also one that was started in format 2', { 
 
   edit('scale/lesson.md', '[billing]', '[orders]');
   publish();
-  const key = await page.evaluate(() => Object.keys(localStorage).find((each) => each.endsWith('/exam-sitting')) ?? '');
-  await page.evaluate((name) => {
-    localStorage.removeItem(name.replace('exam-sitting', 'exam-draw'));
-    localStorage.setItem(name, JSON.stringify({ ...JSON.parse(localStorage[name]), format: 2 }));
-  }, key);
-  await page.reload();
-  await expect.poll(() => page.evaluate((name) => JSON.parse(localStorage[name]).format, key)).toBe(3);
+  const url = page.url();
+  await leavePage(page, host.url(''));
+  const sittings = () => readSettings<{ format: number }>(page, 'exam-sitting');
+  const [key, sitting] = (await sittings())[0]!;
+  await removeSettings(page, 'exam-draw');
+  await writeRecords(page, 'sandboxSettings', { [key]: JSON.stringify({ ...sitting, format: 2 }) });
+  await page.goto(url);
+  await expect.poll(sittings).toMatchObject([[key, { format: sitting.format }]]);
 
   edit('course.yaml', './scale', 'add-probes');
   publish();

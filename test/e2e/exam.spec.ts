@@ -5,6 +5,7 @@ import { exposeAnnouncements } from './announcements.ts';
 import { patiently as expect, ok, seriousProblems } from './drydock.ts';
 import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
+import { leavePage, readRecords, readSettings, storeLessons, writeRecords } from './learner-database.ts';
 
 // on a phone the nodes are hollow, so the sandbox starts quickly
 test.use({ viewport: { width: 390, height: 844 } });
@@ -50,12 +51,22 @@ async function offer(page: Page, file: string): Promise<void> {
   await page.getByLabel('Sandbox to open').setInputFiles(file);
 }
 
+/** Moves the start of the open tab's paper into the past, as if the tab had been closed for that long. */
+async function returnAfter(page: Page, minutes: number): Promise<void> {
+  const url = page.url();
+  await leavePage(page);
+  const sittings = await readSettings<{ began: number; isMarked: boolean }>(page, 'exam-sitting');
+  const [key, sitting] = sittings.find(([, { isMarked }]) => !isMarked)!;
+  const began = sitting.began - minutes * 60_000;
+  await writeRecords(page, 'sandboxSettings', { [key]: JSON.stringify({ ...sitting, began }) });
+  await page.goto(url);
+}
+
 test('a paper ends when its time ran out, and files take it and an earlier release’s result to another browser', async ({
   page,
   browser,
 }) => {
-  const collection = { name: 'tasks', address: '', texts: { 'settings/lesson.md': task } };
-  await page.addInitScript((text) => localStorage.setItem('drydock/lessons-brought', text), JSON.stringify(collection));
+  await storeLessons(page, { 'settings/lesson.md': task });
   await page.goto('/#exam/ckad/week-3/~');
   await andLoad(page, button(page, 'Start in a new cluster').click());
   await expect(page.getByRole('timer')).toHaveText(/^0:(09|10):/);
@@ -82,12 +93,7 @@ test('a paper ends when its time ran out, and files take it and an earlier relea
   await expect(page.getByText('Timer stopped')).toBeHidden();
   await page.unrouteAll({ behavior: 'wait' });
 
-  await page.evaluate(() => {
-    const key = Object.keys(localStorage).find((each) => each.endsWith('/exam-sitting')) ?? '';
-    const sitting = JSON.parse(localStorage.getItem(key) ?? '');
-    localStorage.setItem(key, JSON.stringify({ ...sitting, began: sitting.began - 3_600_000 }));
-  });
-  await page.reload();
+  await returnAfter(page, 60);
   await expect(page.getByText('75%: passed')).toBeVisible();
   await page.getByText('1. Create a ConfigMap').click();
   await expect(page.getByText('has data.mode slow, not fast')).toBeVisible();
@@ -131,8 +137,7 @@ test('a paper ends when its time ran out, and files take it and an earlier relea
   await other.close();
 
   const classmate = await browser.newPage();
-  const stored = () =>
-    classmate.evaluate(() => Object.keys(localStorage).filter((key) => key.includes('exam-results/')));
+  const stored = async () => Object.keys(await readRecords(classmate, 'examResults'));
   await classmate.goto('/');
   await offer(classmate, unfinished);
   await andLoad(classmate, button(classmate, 'Open cluster').click());
@@ -142,26 +147,14 @@ test('a paper ends when its time ran out, and files take it and an earlier relea
   await expect(classmate.getByText('75%: passed')).toBeVisible();
   expect(await stored()).toEqual([]);
   await button(classmate, 'It is my own work: add the result').click();
-  expect(await stored()).toHaveLength(1);
+  await expect.poll(stored).toHaveLength(1);
   await classmate.close();
 });
-
-/** Moves the start of the open tab's paper into the past, as if the tab had been closed for that long. */
-async function returnAfter(page: Page, minutes: number): Promise<void> {
-  await page.evaluate((elapsed) => {
-    const keys = Object.keys(localStorage).filter((each) => each.endsWith('/exam-sitting'));
-    const key = keys.find((each) => !JSON.parse(localStorage[each]).isMarked) ?? '';
-    const sitting = JSON.parse(localStorage[key]);
-    localStorage.setItem(key, JSON.stringify({ ...sitting, began: sitting.began - elapsed }));
-  }, minutes * 60_000);
-  await page.reload();
-}
 
 test('extra time moves the deadline, an untimed paper has none, and the results record both', {
   tag: '@release',
 }, async ({ page }) => {
-  const collection = { name: 'tasks', address: '', texts: { 'a/lesson.md': task, 'b/lesson.md': task } };
-  await page.addInitScript((text) => localStorage.setItem('drydock/lessons-brought', text), JSON.stringify(collection));
+  await storeLessons(page, { 'a/lesson.md': task, 'b/lesson.md': task });
   const announcements = await exposeAnnouncements(page);
   const heading = (name: string) => page.getByRole('heading', { name, exact: true });
   await page.goto('/#exam/ckad/week-3/~');

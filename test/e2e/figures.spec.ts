@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { chromium, expect } from '@playwright/test';
 import { serve } from 'srvx';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
-import { packSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file.ts';
+import { packSandbox } from '../../src/cluster/sandbox/sandbox-file.ts';
 import { exampleFor } from '../../src/ui/figure/examples.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { tieredTest as test } from './fixtures.ts';

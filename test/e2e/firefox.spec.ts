@@ -3,8 +3,8 @@
 import { test } from '@playwright/test';
 import { type Browser, launch, type Page } from 'puppeteer-core';
 import { firefoxPath } from '../../scripts/lib/browsers.ts';
-import { loadValuesBeforeAddingKeys } from '../../src/cluster/storage/site/firefox-storage.ts';
 import { patiently as expect, webManifest } from './drydock.ts';
+import { type BrowserTab, testStorage } from './storage-flows.ts';
 
 test.describe.configure({ mode: 'serial' });
 test.skip(!firefoxPath, 'Firefox is not installed');
@@ -19,6 +19,13 @@ test.beforeAll(async () => {
   page.setDefaultTimeout(180_000);
 });
 test.afterAll(() => browser?.close());
+
+testStorage(async () => {
+  const tab = await browser.newPage();
+  tab.setDefaultTimeout(180_000);
+  await tab.setViewport({ width: 1440, height: 900 });
+  return tab as BrowserTab;
+});
 
 const kubectl = (line: string) => page.evaluate((text) => window.drydock.kubectl(text), line);
 const sees = (line: string, pattern: RegExp) =>
@@ -65,22 +72,4 @@ test('state survives a reload', async () => {
   await page.waitForFunction(() => 'drydock' in window);
   await sees('get configmap web-config -o jsonpath={.data.GREETING}', /^ahoy$/);
   await sees('get configmap last -o name', /last/);
-});
-
-test('every stored value is readable after one key is removed and another added', async ({ baseURL }) => {
-  await page.goto(new URL('icon.svg', baseURL).href);
-  await page.evaluate(loadValuesBeforeAddingKeys);
-  const unreadable = await page.evaluate(async () => {
-    const keys = Array.from({ length: 40 }, (_, i) => `key-${i}`);
-    localStorage.clear();
-    // Random, because Firefox loads everything at once if it is small when compressed.
-    for (const key of keys) localStorage.setItem(key, Array.from({ length: 30 }, () => crypto.randomUUID()).join());
-    // Firefox drops the snapshot after five idle seconds.
-    await new Promise((resolve) => setTimeout(resolve, 6500));
-    localStorage.removeItem(keys.shift()!);
-    localStorage.setItem('added', '1');
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    return keys.reverse().filter((key) => localStorage.getItem(key) === null);
-  });
-  expect(unreadable).toEqual([]);
 });

@@ -3,10 +3,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { packSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file.ts';
+import { packSandbox } from '../../src/cluster/sandbox/sandbox-file.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { choose, patiently as expect, openPage, screenOf, seeOnScreen, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { readRecords } from './learner-database.ts';
 import { enterLesson, goToHash } from './lessons.ts';
 import { withoutLinux } from './options.ts';
 
@@ -31,7 +32,7 @@ async function expectNothingOfTheReader(page: Page): Promise<void> {
   const screen = await seeOnScreen(page, /^done-0$/m);
   expect(screen).toContain('~/.bashrc: not run');
   expect(screen).not.toMatch(/private|their-script-42/);
-  expect(await page.evaluate(() => localStorage['drydock/dotfile/.bashrc'])).toContain('private-token');
+  expect((await readRecords(page, 'settings'))['dotfile/.bashrc']).toContain('private-token');
 }
 
 test('a link is foreign until the reader calls it their own', async ({ page }) => {

@@ -4,6 +4,7 @@ import { expect, type Page } from '@playwright/test';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import { kubectl, ok, openPage, patiently, seeOnScreen, seriousProblems, shareLink, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { leavePage, removeSettings, storeConfig } from './learner-database.ts';
 
 const manifests = '/etc/kubernetes/manifests';
 const pki = '/etc/kubernetes/pki/etcd';
@@ -28,10 +29,7 @@ test('the control plane follows its static pods, across reloads and in a saved f
   page,
 }) => {
   test.setTimeout(600_000);
-  await page.addInitScript(
-    (config) => localStorage.setItem('drydock/config', config),
-    JSON.stringify(kubeadmConfig({ workers: 1 })),
-  );
+  await storeConfig(page, kubeadmConfig({ workers: 1 }));
   await page.goto('/');
   // A script's first command waits for the API server's static pod.
   await ok(page, 'get namespace default');
@@ -92,8 +90,9 @@ test('the control plane follows its static pods, across reloads and in a saved f
     await page.evaluate(async () => {
       const { storage } = await window.drydock.ready;
       await storage?.open(await storage.save());
-      for (const key of Object.keys(localStorage)) if (key.includes('drydock/pki/')) localStorage.removeItem(key);
     });
+    await leavePage(page);
+    await removeSettings(page, 'pki');
     await openPage(page);
     expect(await ok(page, 'get configmaps')).toContain('restored');
     await prints(page, 'get --raw /api/v1/nodes/controlplane/proxy/configz', /"maxPods":42/);

@@ -6,6 +6,7 @@ import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { patiently as expect, ok, seeOnScreen, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { leavePage, writeRecords } from './learner-database.ts';
 import { enterLesson } from './lessons.ts';
 import { smallCluster, withoutLinux } from './options.ts';
 import { isReleaseTier } from './tier.ts';
@@ -277,6 +278,9 @@ test('a second import adds a lesson with the same ID, which is removed separatel
 
 test('a former URL opens the renamed lesson, with the progress and layout that an earlier release stored', async () => {
   const { lesson } = await loadFolder('etcd-and-raft');
+  await leavePage(page);
+  // An earlier release has no database, so the layout is only in localStorage.
+  await writeRecords(page, 'settings', { layout: null });
   await page.evaluate(
     (passed) => {
       localStorage.setItem('drydock/lesson/06-the-majority', JSON.stringify({ started: true, step: 0, passed }));
@@ -284,7 +288,6 @@ test('a former URL opens the renamed lesson, with the progress and layout that a
     },
     lesson.steps[0]?.tasks.map(({ id }) => id),
   );
-  await page.goto('about:blank');
   await page.goto('/#lesson/06-the-majority/2');
   await expect(page).toHaveURL(/#lesson\/etcd-and-raft\/losing-quorum$/);
   await expect(button(/^Step 1: .*\(done\)$/)).toBeVisible();

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import { test } from './fixtures.ts';
+import { readRecords } from './learner-database.ts';
 import { withoutLinux } from './options.ts';
 
 test.beforeEach(({ context }) => withoutLinux(context));
@@ -102,10 +103,12 @@ test('IDs are matched, resolved, exported, remembered and erased', async ({ page
   await page.getByLabel('Show only the rows to check').uncheck();
   await expect(alansId).toHaveValue('6');
 
+  const stored = async () => JSON.stringify(await readRecords(page, 'settings'));
+  await expect.poll(stored).toContain('Turing');
   page.once('dialog', (confirmation) => confirmation.accept());
   await button('Erase all IDs').click();
   await expect(alansId).toHaveValue('');
-  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('Turing');
+  await expect.poll(stored).not.toContain('Turing');
 });
 
 test('a student’s files are merged and listed, and a shared ID is flagged', async ({ page }) => {

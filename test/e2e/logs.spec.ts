@@ -4,6 +4,7 @@ import { expect } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { apply, ok, openPage, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { storeConfig } from './learner-database.ts';
 
 const manifest = `apiVersion: apps/v1
 kind: Deployment
@@ -21,7 +22,7 @@ spec:
 
 test('the Logs tab follows the pods of a Deployment', async ({ page }) => {
   const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, { role: 'worker', runtime: 'hollow' }] };
-  await page.addInitScript((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
+  await storeConfig(page, config);
   await openPage(page, { readyNodes: 0 });
   await waitFor(page, 'get serviceaccount default', (text) => text.includes('default'));
   await apply(page, manifest);

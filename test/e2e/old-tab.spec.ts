@@ -24,18 +24,20 @@ const shell = (page: Page, line: string) => page.evaluate((text) => window.drydo
 /** This takes chunks of both the controller manager's worker and a node's. */
 const gatewayControllerRuns = (page: Page) => waitFor(page, 'get gatewayclass', (stdout) => /\sTrue\s/.test(stdout));
 
-/** Runs in the page. Marks the root element when the page writes to Web Storage or opens a database. */
+/** Runs in the page. Marks the root element when the page changes storage that other tabs share. */
 function recordStorageUse(): void {
   const spyOn = (target: object, method: string) => {
     const apply: ProxyHandler<() => unknown>['apply'] = (original, self, args) => {
-      document.documentElement.dataset['storageUse'] = `${method} ${args[0]}`;
+      if (self !== sessionStorage) document.documentElement.dataset['storageUse'] = `${method} ${args[0]}`;
       return Reflect.apply(original, self, args);
     };
     Reflect.set(target, method, new Proxy(Reflect.get(target, method), { apply }));
   };
   spyOn(Storage.prototype, 'setItem');
   spyOn(Storage.prototype, 'removeItem');
-  spyOn(IDBFactory.prototype, 'open');
+  spyOn(IDBFactory.prototype, 'deleteDatabase');
+  spyOn(IDBDatabase.prototype, 'createObjectStore');
+  for (const method of ['add', 'put', 'delete', 'clear']) spyOn(IDBObjectStore.prototype, method);
 }
 
 test.describe('with the offline cache', () => {

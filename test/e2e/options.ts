@@ -3,7 +3,7 @@
 import type { BrowserContext, Page, test } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
 import { defaultClusterConfig, replicasOfEach } from '../../src/cluster/config/config.ts';
-import { configKey } from '../../src/cluster/storage/sandboxes/stored-config.ts';
+import { databasesWithConfig } from './learner-database.ts';
 import { isReleaseTier } from './tier.ts';
 
 type Options = Parameters<typeof test.use>[0];
@@ -21,8 +21,9 @@ const nodes = defaultClusterConfig.nodes.map((node) =>
 );
 
 function hollowCluster(controlPlane = defaultClusterConfig.controlPlane): Options {
-  const localStorage = [{ name: configKey, value: JSON.stringify({ ...defaultClusterConfig, nodes, controlPlane }) }];
-  return { storageState: ({ baseURL }, use) => use({ cookies: [], origins: [{ origin: baseURL!, localStorage }] }) };
+  const indexedDB = databasesWithConfig({ ...defaultClusterConfig, nodes, controlPlane });
+  const stored = { localStorage: [], indexedDB };
+  return { storageState: ({ baseURL }, use) => use({ cookies: [], origins: [{ origin: baseURL!, ...stored }] }) };
 }
 
 /** Boots no Linux in the home sandbox, for specs that run no process in a container. */

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type BrowserContext, expect, type Page } from '@playwright/test';
 import { hasOrca } from '../../scripts/lib/browsers.ts';
 import { tieredTest as test } from './fixtures.ts';
+import { storeLessons } from './learner-database.ts';
 import { launchOn } from './orca/browser.ts';
 import { type Desktop, startDesktop } from './orca/desktop.ts';
 import { Listener } from './orca/listener.ts';
@@ -191,8 +192,7 @@ Create the ConfigMap \`settings\` in \`@{ns}\`.
 
 test('an exam task', { tag: '@release' }, async () => {
   const page = await open('/icon.svg');
-  const collection = { name: 'tasks', address: '', texts: { 'settings/lesson.md': task } };
-  await page.evaluate((text) => localStorage.setItem('drydock/lessons-brought', text), JSON.stringify(collection));
+  await storeLessons(page, { 'settings/lesson.md': task }, new URL('/', page.url()).href);
   await page.goto(new URL('/#exam/ckad/week-3/~', page.url()).href);
   await user.hears(/heading level 3/);
   await user.choose(/Start in a new cluster/, /Task 1 heading/);

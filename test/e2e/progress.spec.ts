@@ -5,16 +5,19 @@ import type { Browser, Page } from '@playwright/test';
 import { choose, patiently as expect, ok, seriousProblems, waitFor } from './drydock.ts';
 import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
+import { readProgress, writeProgress, writeRecords } from './learner-database.ts';
 import { goToHash, lessonIsReady } from './lessons.ts';
 import { withoutLinux } from './options.ts';
 
 test.setTimeout(300_000);
 
-const key = 'drydock/lesson/01-from-yaml-to-process';
 const [right, wrong] = [/in the existing Deployment/, /Apply the same manifest again/];
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
 const reloadWith = (page: Page, name: string) => Promise.all([page.waitForEvent('load'), button(page, name).click()]);
-const progress = (page: Page) => page.evaluate((name) => JSON.parse(localStorage.getItem(name) ?? 'null'), key);
+const progress = (page: Page) => readProgress(page, '01-from-yaml-to-process');
+/** The choices in each question, oldest first. */
+const choices = async (page: Page) =>
+  Object.values((await progress(page))?.answers ?? {}).map((all) => all.map(({ value }) => value));
 
 const quiz = '#lesson/first-deployment/6';
 
@@ -31,9 +34,9 @@ async function showQuiz(page: Page): Promise<void> {
   await lessonIsReady(page);
 }
 
-async function answer(page: Page, ...choices: RegExp[]): Promise<void> {
+async function answer(page: Page, ...names: RegExp[]): Promise<void> {
   await showQuiz(page);
-  for (const name of choices) await page.getByRole('radio', { name }).click();
+  for (const name of names) await page.getByRole('radio', { name }).click();
 }
 
 async function save(page: Page, item: 'Sandboxes' | 'Back up everything'): Promise<string> {
@@ -52,11 +55,10 @@ async function offer(page: Page, path: string): Promise<void> {
   await page.getByLabel('Sandbox to open').setInputFiles(path);
 }
 
-test("an earlier sandbox file's progress is added only on request, and never changes a first answer", async ({
-  browser,
-}) => {
+test("an earlier sandbox file's progress is added only on request, and no answer is lost", async ({ browser }) => {
   const classmate = await computer(browser, quiz);
   await answer(classmate, wrong, right);
+  await expect.poll(() => choices(classmate)).toEqual([[0, 1]]);
   const file = await save(classmate, 'Sandboxes');
   await addLearnerData(classmate, file);
   await classmate.close();
@@ -66,14 +68,13 @@ test("an earlier sandbox file's progress is added only on request, and never cha
   await offer(page, file);
   await reloadWith(page, 'Open cluster');
   await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
-  expect.soft(await progress(page)).toBeNull();
+  expect.soft(await progress(page)).toBeUndefined();
 
   await answer(page, right);
   await offer(page, file);
   await consent.check();
   await reloadWith(page, 'Open cluster');
-  const { answers, firstAnswers, otherAnswers } = await progress(page);
-  expect([answers, firstAnswers, otherAnswers].map(Object.values)).toEqual([[1], [], [[0]]]);
+  expect(await choices(page)).toEqual([[0, 1, 1]]);
   await page.close();
 });
 
@@ -87,7 +88,7 @@ test("a sandbox's backup continues its lesson only as the learner's own work", a
   await offer(page, file);
   await reloadWith(page, 'Open cluster');
   await waitFor(page, 'get nodes', (stdout) => stdout.includes('node-1'));
-  expect(await progress(page)).toBeNull();
+  expect(await progress(page)).toBeUndefined();
 
   await offer(page, file);
   await page.getByLabel('Continue its lesson').check();
@@ -98,11 +99,7 @@ test("a sandbox's backup continues its lesson only as the learner's own work", a
 });
 
 test('a backup brings a correction home, and a finished lesson stays finished', async ({ browser }) => {
-  const setPassed = (page: Page, change: object) =>
-    page.evaluate(
-      ([name, fields]) => localStorage.setItem(name, JSON.stringify({ format: 4, started: true, ...fields })),
-      ['drydock/lesson/03-a-new-version', change] as const,
-    );
+  const setPassed = (page: Page, work: object) => writeProgress(page, '03-a-new-version', { started: true, ...work });
   const original = ['rolled', 'stuck-and-open', 'back', 'never-fewer'];
   const lab = await computer(browser, quiz);
   await answer(lab, right);
@@ -119,53 +116,56 @@ test('a backup brings a correction home, and a finished lesson stays finished', 
   await reloadWith(home, 'Done');
   await showQuiz(home);
   await expect.soft(home.getByRole('radio', { name: right })).toBeChecked();
-  expect(Object.values((await progress(home)).answers)).toEqual([0]);
+  expect(await choices(home)).toEqual([[1, 0]]);
   await goToHash(home, '#lessons');
   await expect(button(home, /^\d+\. Rolling updates/)).toContainText('completed');
   await home.close();
 });
 
-test('on full storage, progress reaches the class, a backup and the next load', async ({ browser }) => {
+test('on full storage, progress reaches the class and a backup, and is stored once there is space', async ({
+  browser,
+}) => {
   const page = await computer(browser, '#lesson/first-deployment');
   const reports: string[] = [];
   await page.route('**/class', (route) => {
     reports.push(route.request().postData() ?? '');
     return route.fulfill({ status: 204 });
   });
-  await page.evaluate(() => localStorage.setItem('drydock/class', '{"code":"c","key":"k","name":"Ada"}'));
+  await writeRecords(page, 'settings', { name: 'Ada', class: { code: 'c', key: 'k' } });
   await page.reload();
   await lessonIsReady(page);
   const tasks = page.getByRole('list', { name: 'Tasks' });
   await expect(tasks).toContainText('(open)');
   await expect.poll(async () => (await progress(page))?.started).toBe(true);
+  // A real quota would also stop etcd, so that no task could pass.
   await page.evaluate(() => {
-    for (let size = 1 << 22, filler = ''; size >= 1; size >>= 1)
-      try {
-        localStorage.setItem('e2e-filler', filler + 'x'.repeat(size));
-        filler += 'x'.repeat(size);
-      } catch {}
+    const { put } = IDBObjectStore.prototype;
+    sessionStorage.setItem('e2e-full', 'yes');
+    IDBObjectStore.prototype.put = function (...args) {
+      if (sessionStorage.getItem('e2e-full') && this.transaction.db.name.startsWith('drydock-learners/'))
+        throw new DOMException('full', 'QuotaExceededError');
+      return put.apply(this, args);
+    };
   });
   await ok(page, 'apply -f greeter.yaml');
   await expect(tasks).not.toContainText('(open)');
-  const banner = page.getByText('Storage is nearly full');
+  const banner = page.getByText('Storage is full');
   await expect.soft(banner).toBeVisible();
   expect(await seriousProblems(page)).toEqual([]);
   await expect.soft.poll(() => reports.at(-1)).toContain('deployment-stored');
-  expect
-    .soft(readFileSync(await save(page, 'Back up everything'), 'latin1'))
-    .toContain('passed\\":[\\"deployment-stored');
+  expect.soft(readFileSync(await save(page, 'Back up everything'), 'latin1')).toContain('"passed":["deployment-stored');
 
-  await page.reload();
-  await expect(banner).toBeVisible();
-  expect((await progress(page)).passed).toEqual([]);
+  const mayLeave = () => page.evaluate(() => dispatchEvent(new Event('beforeunload', { cancelable: true })));
+  expect(await mayLeave()).toBe(false);
+  expect((await progress(page))?.passed).toEqual([]);
   await goToHash(page, '#exam/ckad/full');
   await button(page, 'Start in a new cluster').click();
   const exam = page.getByRole('region', { name: 'Exam', exact: true });
-  await expect(exam.getByRole('alert')).toContainText('localStorage');
+  await expect(exam.getByRole('alert')).toContainText(/no space left/i);
   await expect(exam.getByRole('button', { name: /^Back up to a file/ })).toBeInViewport({ ratio: 1 });
-  await expect(exam).not.toContainText(/disk space|Browser storage:/);
-  await page.evaluate(() => localStorage.removeItem('e2e-filler'));
+  await page.evaluate(() => sessionStorage.removeItem('e2e-full'));
   await expect(banner).toBeHidden();
-  expect((await progress(page)).passed).toEqual(['deployment-stored']);
+  expect(await mayLeave()).toBe(true);
+  expect((await progress(page))?.passed).toEqual(['deployment-stored']);
   await page.close();
 });

@@ -2,18 +2,19 @@
 
 import { patiently as expect, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { readRecords, writeProgress } from './learner-database.ts';
 
 // 200% zoom on a laptop, which also gets hollow nodes
 test.use({ viewport: { width: 683, height: 340 } });
 
 test('a missed question and task are reviewed and scheduled, and progress stays as it is', async ({ page }) => {
   const button = (name: string) => page.getByRole('button', { name, exact: true });
-  const key = 'drydock/lesson/07-the-control-loop';
+  const lesson = '07-the-control-loop';
   const passed = ['surplus-gone'];
-  const progress = JSON.stringify({ format: 4, passed, helped: passed, answers: { '3.1': 0 } });
   await page.goto('/#review');
   await expect(page.getByText('There is nothing to review now.')).toBeVisible();
-  await page.evaluate(([key, progress]) => localStorage.setItem(key, progress), [key, progress] as const);
+  await writeProgress(page, lesson, { passed, helped: passed, answers: { '3.1': [{ value: 0, time: 1 }] } });
+  const progress = await readRecords(page, 'lessons');
   await button('Back to the course').click();
   await button('Start the review').click();
 
@@ -29,5 +30,5 @@ test('a missed question and task are reviewed and scheduled, and progress stays 
   await page.reload();
   await expect(page.getByText(/^Your next review is on/)).toBeVisible();
   await expect(button('Start the review')).toBeHidden();
-  expect(await page.evaluate((key) => localStorage.getItem(key), key)).toBe(progress);
+  expect(await readRecords(page, 'lessons')).toEqual(progress);
 });

@@ -3,6 +3,7 @@
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { apply, patiently as expect, kubectl, openPage, openSandbox, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { storeConfig } from './learner-database.ts';
 
 const greeting = (text: string) => `{apiVersion: v1, kind: ConfigMap, metadata: {name: letter}, data: {text: ${text}}}`;
 const read = 'get configmap letter -o jsonpath={.data.text}';
@@ -12,7 +13,7 @@ test('forks a past revision, and returns to the original sandbox', async ({ page
   // nothing here needs a Linux node
   const worker = { role: 'worker' as const, runtime: 'hollow' as const };
   const config = { ...defaultClusterConfig, nodes: [{ role: 'control-plane' }, worker] };
-  await page.addInitScript((text) => localStorage.setItem('drydock/config', text), JSON.stringify(config));
+  await storeConfig(page, config);
   await openPage(page, { readyNodes: 0 });
   await waitFor(page, 'get namespace default', (text) => text.includes('Active'));
   await apply(page, greeting('first'));

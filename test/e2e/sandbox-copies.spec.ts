@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { storeConfig } from './learner-database.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);
@@ -13,8 +14,7 @@ const prints = (page: Page, line: string, text: string) => waitFor(page, line, (
 const shell = (page: Page, line: string) => page.evaluate((text) => window.drydock.shell(text), line);
 
 async function startWithHomework(page: Page, controlPlanes: number): Promise<void> {
-  const config = JSON.stringify(kubeadmConfig({ controlPlanes, workers: 0 }));
-  await page.addInitScript((text) => localStorage.setItem('drydock/config', text), config);
+  await storeConfig(page, kubeadmConfig({ controlPlanes, workers: 0 }));
   await page.goto('/');
   await prints(page, 'get pods -n kube-system', 'etcd-controlplane ');
   await ok(page, 'create configmap homework');

@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { packSandbox } from '../../src/cluster/storage/sandbox-file/sandbox-file.ts';
-import type { SandboxRecipe } from '../../src/cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { packSandbox } from '../../src/cluster/sandbox/sandbox-file.ts';
+import type { SandboxRecipe } from '../../src/cluster/sandbox/sandbox-recipe.ts';
 import { linkTo } from '../../src/ui/share/link.ts';
 import { choose, patiently as expect, openSandbox, seriousProblems, shareLink, waitFor } from './drydock.ts';
 import { addLearnerData } from './earlier-file.ts';
 import { test } from './fixtures.ts';
+import { leavePage, readProgress, writeProgress, writeSetting } from './learner-database.ts';
 
 test.setTimeout(300_000);
 // Without the image the nodes are hollow, and start faster.
@@ -117,9 +118,8 @@ test('an embedded link returns to its sandbox, and leaves the default alone', { 
 });
 
 test('a file asks about its progress and, when space is short, what to delete', async ({ page }, info) => {
-  const key = 'drydock/lesson/reconciliation';
-  const pass = (task: string) =>
-    page.evaluate(([name, id]) => localStorage.setItem(name!, JSON.stringify({ passed: [id] })), [key, task]);
+  const lesson = 'reconciliation';
+  const pass = (task: string) => writeProgress(page, lesson, { passed: [task] });
   await page.goto('/');
   await prints(page, 'get configmaps', 'root-ca');
   await pass('theirs');
@@ -137,11 +137,11 @@ test('a file asks about its progress and, when space is short, what to delete', 
   await expect(consent).not.toBeChecked();
   await consent.check();
   await page.evaluate(() => {
-    const { setItem } = Storage.prototype;
+    const { put } = IDBObjectStore.prototype;
     // The first write of the new sandbox fails.
-    Storage.prototype.setItem = function (name, value) {
-      if (!name.startsWith('drydock-clusters/')) return setItem.call(this, name, value);
-      Storage.prototype.setItem = setItem;
+    IDBObjectStore.prototype.put = function (...args) {
+      if (this.name !== 'claims') return put.apply(this, args);
+      IDBObjectStore.prototype.put = put;
       throw new DOMException('full', 'QuotaExceededError');
     };
   });
@@ -153,21 +153,14 @@ test('a file asks about its progress and, when space is short, what to delete', 
   await navigate(page, 'Try again');
   await showList(page);
   await expect(titles(page)).toHaveText(['homework', 'My sandbox']);
-  const { passed } = await page.evaluate((name) => JSON.parse(localStorage.getItem(name) ?? ''), key);
-  expect(passed.sort()).toEqual(['mine', 'theirs']);
+  expect((await readProgress(page, lesson))?.passed).toEqual(['mine', 'theirs']);
 });
 
-test('an idle sandbox that lost its entry is listed again, and is saved on full storage', async ({ page }, info) => {
+test('an idle sandbox is saved on full storage', async ({ page }, info) => {
   await page.goto(await linkWith({}));
   await navigate(page, 'Open cluster');
   await prints(page, 'create configmap homework', 'created');
   await openSandbox(page, 'My sandbox');
-  // What a browser crash leaves if localStorage was last flushed during the import.
-  await page.evaluate(() => {
-    for (const key of Object.keys(localStorage))
-      if (key.startsWith('drydock-clusters/sandbox-')) localStorage.setItem(key, 'null');
-  });
-  await page.reload();
   await showList(page);
   await expect(titles(page)).toHaveText(['My sandbox', 'Week 3']);
 
@@ -209,7 +202,8 @@ test('a preset returns to its sandbox, and starting over keeps it', async ({ pag
 });
 
 test('the list leads out of a sandbox whose cluster cannot start', async ({ page }) => {
-  await page.addInitScript(() => localStorage.setItem('drydock/docker', '{damaged'));
+  await leavePage(page);
+  await writeSetting(page, 'drydock/docker', '{damaged');
   await page.goto('/?show=terminal');
   await button(page, 'Sandboxes').click();
   await button(page, 'New sandbox').click();

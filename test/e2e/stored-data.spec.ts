@@ -5,6 +5,7 @@ import { brotliDecompressSync } from 'node:zlib';
 import { expect } from '@playwright/test';
 import { ok, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { leavePage } from './learner-database.ts';
 
 interface Profile {
   localStorage: Record<string, string>;
@@ -39,8 +40,7 @@ async function restore(profile: string): Promise<void> {
 test('format 1', async ({ page }) => {
   test.setTimeout(300_000);
   const stored = brotliDecompressSync(readFileSync('test/fixtures/format-1/browser-profile.json.br')).toString();
-  // of the same site, and starts nothing
-  await page.goto('/icon.svg');
+  await leavePage(page);
   await page.evaluate(restore, stored);
   await page.goto('/');
   for (const name of ['web.yaml', 'client.yaml', 'objects.yaml', 'ship.yaml'])

@@ -1,8 +1,7 @@
-// Compares what an origin stores with the list in src/cluster/storage/stores.ts.
+// Compares what an origin stores with the list in stores.ts.
 
-import { findStore } from '../../src/cluster/storage/stores.ts';
+import { type Area, isListed } from './stores.ts';
 
-type Area = Parameters<typeof findStore>[0];
 type StoredNames = Record<Area, string[]>;
 
 /** Runs in the page. An area that is blocked or unavailable counts as empty. */
@@ -32,9 +31,7 @@ export async function storedNames(): Promise<StoredNames> {
 /** Ignores names that begin with "e2e-", which a test stores for itself. */
 export const unlistedNames = (stored: Partial<StoredNames>): string[] =>
   Object.entries(stored).flatMap(([area, names]) =>
-    names
-      .filter((name) => !name.startsWith('e2e-') && !findStore(area as Area, name))
-      .map((name) => `${area}: ${name}`),
+    names.filter((name) => !name.startsWith('e2e-') && !isListed(area as Area, name)).map((name) => `${area}: ${name}`),
   );
 
-export const unlistedMessage = 'names that are stored but not listed in src/cluster/storage/stores.ts';
+export const unlistedMessage = 'names that are stored but not listed in test/e2e/stores.ts';

@@ -5,6 +5,7 @@ import { startTranslator, type Translator, type TranslatorName, untranslated } f
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, seeOnScreen, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { storeLessons } from './learner-database.ts';
 import { lessonIsReady } from './lessons.ts';
 
 // A page that loads on a narrow screen gets hollow nodes.
@@ -137,8 +138,7 @@ Create the ConfigMap \`settings\` in \`@{ns}\`.
 `;
 
 test("an exam's clock keeps running, and its names are unchanged", async ({ page }) => {
-  const collection = { name: 'tasks', address: '', texts: { 'settings/lesson.md': task } };
-  await page.addInitScript((text) => localStorage.setItem('drydock/lessons-brought', text), JSON.stringify(collection));
+  await storeLessons(page, { 'settings/lesson.md': task });
   await page.goto('/#exam/ckad/week-3/~');
   await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Start in a new cluster' }).click()]);
   const clock = page.getByRole('timer');

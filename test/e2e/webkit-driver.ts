@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { freePort } from '../../src/lib/testing/free-port.ts';
+import type { BrowserTab } from './storage-flows.ts';
 
 export type WebKit = Awaited<ReturnType<typeof launchWebKit>>;
 
@@ -21,8 +22,8 @@ export async function launchWebKit(driverPath: string, configDirectory: string) 
   const close = () => void process.kill(-driver.pid!, 'SIGTERM');
   let url = `http://127.0.0.1:${port}`;
 
-  async function send<T>(path: string, parameters: object = {}): Promise<T> {
-    const response = await fetch(url + path, { method: 'POST', body: JSON.stringify(parameters) });
+  async function send<T>(path: string, parameters: object = {}, method = 'POST'): Promise<T> {
+    const response = await fetch(url + path, { method, body: method === 'POST' ? JSON.stringify(parameters) : null });
     const { value } = await response.json();
     if (!response.ok) throw new Error(`${path} ${JSON.stringify(parameters)}: ${value.error}: ${value.message}`);
     return value;
@@ -44,6 +45,8 @@ export async function launchWebKit(driverPath: string, configDirectory: string) 
     throw error;
   }
 
+  const firstWindow = await send<string>('/window', {}, 'GET');
+
   /** Waits for an element, and optionally sends it a command. */
   const withElement = (xpath: string, command?: string, parameters?: object) =>
     expect(async () => {
@@ -51,8 +54,28 @@ export async function launchWebKit(driverPath: string, configDirectory: string) 
       if (command) await send(`/element/${id}/${command}`, parameters);
     }).toPass({ timeout: 180_000 });
 
+  /** Commands go to the current window, so each of the tab's selects it first. */
+  async function openTab(): Promise<BrowserTab> {
+    const { handle } = await send<{ handle: string }>('/window/new', { type: 'window' });
+    async function sendToTab<T>(...command: Parameters<typeof send>): Promise<T> {
+      await send('/window', { handle });
+      return send<T>(...command);
+    }
+    return {
+      goto: (address) => sendToTab('/url', { url: address }),
+      reload: () => sendToTab('/refresh'),
+      evaluate: (code, argument) =>
+        sendToTab('/execute/sync', { script: `return (${code})(...arguments)`, args: [argument] }),
+      async close() {
+        await sendToTab('/window', {}, 'DELETE');
+        await send('/window', { handle: firstWindow });
+      },
+    };
+  }
+
   return {
     close,
+    openTab,
     goto: (address: string) => send('/url', { url: address }),
     reload: () => send('/refresh'),
     evaluate: <Args extends unknown[], Result>(code: (...args: Args) => Result, ...args: Args) =>

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { webKitDriverPath } from '../../scripts/lib/browsers.ts';
 import { patiently as expect, webManifest } from './drydock.ts';
 import { tieredTest as test } from './fixtures.ts';
+import { testStorage } from './storage-flows.ts';
 import { launchWebKit, type WebKit } from './webkit-driver.ts';
 
 test.describe.configure({ mode: 'serial', timeout: 400_000 });
@@ -15,6 +16,8 @@ test.beforeAll(async () => {
   page = await launchWebKit(webKitDriverPath!, test.info().outputPath('config'));
 });
 test.afterAll(() => page?.close());
+
+testStorage(() => page.openTab());
 
 /** Repeats a script until its output matches, also across a navigation. */
 const prints = (script: string, pattern: RegExp) =>

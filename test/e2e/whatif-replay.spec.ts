@@ -3,6 +3,7 @@
 import { expect, type Page } from '@playwright/test';
 import { apply, ok, openPage, patiently, seriousProblems, waitFor } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { readRecords, writeSetting } from './learner-database.ts';
 
 // A page that starts on a phone has hollow nodes.
 test.use({ viewport: { width: 390, height: 844 } });
@@ -26,12 +27,10 @@ spec: {selector: {app: web}, ports: [{port: 80}]}
 const nodeOfPod = (page: Page) => ok(page, 'get pods -o jsonpath={.items[*].spec.nodeName}');
 
 /** For each replay in the list of sandboxes, whether it is disposable. */
-const replays = (page: Page) =>
-  page.evaluate(() =>
-    Object.entries(localStorage)
-      .filter(([key, entry]) => key.startsWith('drydock-clusters/') && entry.includes('"slot":"replay"'))
-      .map(([, entry]) => entry.includes('disposableAs')),
-  );
+const replays = async (page: Page) =>
+  Object.values(await readRecords(page, 'sandboxes'))
+    .filter(({ slot }) => slot === 'replay')
+    .map(({ disposable }) => disposable === true);
 
 const shell = (page: Page, command: string) => page.evaluate((line) => window.drydock.shell(line), command);
 
@@ -43,7 +42,7 @@ const unusualEdits: Record<string, (replay: Page) => Promise<unknown>> = {
     replay.evaluate(() => window.drydock.files.write('.bashrc', '#'.repeat(40_000))),
   'a damaged replay': async (replay) => {
     const id = new URL(replay.url()).searchParams.get('cluster');
-    await replay.evaluate((key) => localStorage.setItem(key, '{'), `${id}/drydock/whatif-replay`);
+    await writeSetting(replay, 'drydock/whatif-replay', '{', id!);
     await replay.reload();
     await expect(replay.getByText('This replay is damaged')).toBeVisible();
   },
@@ -63,7 +62,7 @@ test('a replay that may hold an edit is not deleted', async ({ page, context }) 
     await patiently(replay.getByRole('region', { name: 'Replay', exact: true })).toContainText('Paused just before');
     await replay.getByRole('button', { name: 'Inject and run' }).click();
     await expect(replay.getByRole('button', { name: 'Skip the wait' })).toBeVisible();
-    expect(await replays(replay)).toContain(true);
+    await expect.poll(() => replays(replay)).toContain(true);
     await edit(replay);
     kept.push(false);
     await expect.poll(() => replays(page), name).toEqual(kept);

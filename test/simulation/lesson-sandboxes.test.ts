@@ -9,10 +9,11 @@ import { lessonFolders, loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import { withSandboxFiles } from '../../src/cluster/storage/files/files.ts';
 import { deleteSandbox } from '../../src/cluster/storage/sandboxes/delete.ts';
-import { currentSandbox, listSandboxes, redirectTo, writeEntry } from '../../src/cluster/storage/sandboxes/list.ts';
+import { currentSandbox, listSandboxes } from '../../src/cluster/storage/sandboxes/list.ts';
+import { redirectTo } from '../../src/cluster/storage/sandboxes/navigation.ts';
 import { settingsOf } from '../../src/cluster/storage/sandboxes/settings.ts';
-import { stubBrowser } from '../../src/cluster/storage/testing/browser.ts';
-import { returnHome } from '../../src/cluster/storage/testing/return-home.ts';
+import { stubBrowser, unstubBrowser } from '../../src/cluster/storage/testing/browser.ts';
+import { openPage } from '../../src/cluster/storage/testing/page.ts';
 import { pick, type Random, seededRandom, shuffled } from '../../src/env/random.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { exportEntries } from '../../src/files/archive.ts';
@@ -118,7 +119,7 @@ async function snapshot(): Promise<Map<string, unknown>> {
   const all = new Map<string, unknown>();
   for (const sandbox of listSandboxes()) {
     const files = await withSandboxFiles(sandbox, (tree) => exportEntries(tree));
-    all.set(sandbox.id, { sandbox, settings: await settingsOf(sandbox.id), files });
+    all.set(sandbox.id, { sandbox, settings: settingsOf(sandbox.id), files });
   }
   return all;
 }
@@ -150,12 +151,11 @@ interface Work {
   passed: string[];
 }
 
-beforeEach(() => {
+beforeEach(async () => {
   stubBrowser();
-  writeEntry({ id: home, title: 'My sandbox', created: 0, opened: 0 });
-  redirectTo(home);
+  await openPage();
 });
-afterEach(returnHome);
+afterEach(unstubBrowser);
 
 const seeds = Array.from({ length: seedCount(2) }, (_, index) => index + 1);
 
@@ -229,7 +229,7 @@ test.each(seeds)(
 
       const [earlier] = replaced.get(lesson.id) ?? [];
       if (action === 'reset') {
-        await resetLesson(lesson, plan, (turn + 1) * 1e13);
+        await resetLesson(lesson, plan);
         replaceAttempt(lesson.id);
       } else if (earlier && (action === 'bring back' || action === 'edit')) {
         expect(earlierAttempts(lesson, plan).map(({ sandbox }) => sandbox.id)).toContain(earlier.sandbox);

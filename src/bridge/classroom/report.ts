@@ -1,7 +1,9 @@
 // A student's report: a progress file, which the board stores as text. It is untrusted.
 
-import { baseId } from '../../cluster/storage/learner/imported-id.ts';
-import { fieldsOf, mergeMaps, mergeWork, readReport, reportOf } from '../../cluster/storage/learner/work.ts';
+import { fieldsOf } from '../../cluster/learner/fields.ts';
+import { baseId } from '../../cluster/learner/imported-id.ts';
+import { mergeMaps, mergeWork } from '../../cluster/learner/work.ts';
+import { readReport, reportOf } from '../../cluster/learner/work-report.ts';
 import { attempt } from '../../lib/errors.ts';
 
 export interface Report {

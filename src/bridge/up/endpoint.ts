@@ -5,7 +5,7 @@
 
 import type { WebSocket } from 'ws';
 import { type DockerClusterChannel, type DockerClusterInfo, tabFrozen } from '../../cluster/config/docker-cluster.ts';
-import { dockerSlotOf } from '../../cluster/storage/sandboxes/kinds.ts';
+import { dockerSlotOf } from '../../cluster/sandbox/kinds.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { since } from '../../lib/async/date-steps.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
+import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { imageMapOf } from '../../lessons/courses/images.ts';

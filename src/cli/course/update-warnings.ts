@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
+import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { isOwnId, ownId } from '../../lessons/courses/own-id.ts';
 import { type CourseObject, objectId, objectName, type PublishedCourse } from '../../lessons/courses/published.ts';
 import { courseError } from '../../lessons/courses/yaml-reader.ts';
 import { type LessonText, parseLesson, type Question, type Step } from '../../lessons/format/format.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { questionsOf } from '../../lessons/format/step-text.ts';
-import { addedTasks, questionKeys, storedAnswer, storedIndexes } from '../../lessons/progress/revisions.ts';
+import { addedTasks, answerKeys, questionKeys, storedIndexes } from '../../lessons/progress/revisions.ts';
 import { attempt } from '../../lib/errors.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { courseOfPage } from './page-files.ts';
@@ -54,7 +54,7 @@ function* positionWarnings(before: readonly Step[], after: readonly Step[]): Gen
   }
   const published = Object.fromEntries([...questionKeys(before)].map(([question, { id }]) => [id, question]));
   for (const [question, key] of questionKeys(after)) {
-    const stored = storedAnswer(published, key);
+    const stored = published[key.id] ?? published[answerKeys(published, key)[0] ?? key.id];
     const hasMoved = stored?.ask !== question.ask && Object.values(published).some(({ ask }) => ask === question.ask);
     const hasSameAnswer = !stored || rightChoices(stored) === rightChoices(question);
     if (!hasMoved && hasSameAnswer) continue;

@@ -17,6 +17,7 @@ import { makePki } from '../config/pki.ts';
 import { makeCredentials } from '../config/plan.ts';
 import { InProcessCluster } from '../in-process/in-process-cluster.ts';
 import { createNodeHost } from '../in-process/node-host.ts';
+import { storedKey } from '../storage/site/server-keys.ts';
 import { PageBridge } from './page-bridge.ts';
 
 const clock = new ScaledClock();
@@ -36,7 +37,7 @@ let admin: { authorization: string };
 beforeAll(async () => {
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('location', { href: new URL('/', page.server.url.replace('ws', 'http')).href });
-  vi.stubGlobal('localStorage', { getItem: () => page.server.key });
+  await storedKey('bridge').write(page.server.key);
   bridge = new PageBridge(cluster, clock, { frontKey, used() {}, retry() {}, addNode() {}, removeNode() {} });
   await vi.waitUntil(() => existsSync(page.kubeconfig), 30_000);
   const { clusters, users } = parse(readFileSync(page.kubeconfig, 'utf8'));

@@ -14,9 +14,9 @@ import {
   tabFrozen,
 } from '../config/docker-cluster.ts';
 import type { LocalServer } from '../config/plan.ts';
+import { configKey, storedConfig } from '../sandbox/stored-config.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
-import { configKey, storedConfig } from '../storage/sandboxes/stored-config.ts';
 import { BridgeRequests } from './bridge-requests.ts';
 import { watchHeldWrites } from './held-writes.ts';
 import { connectToServer, dockerClusterKey, serverAddress, unknownKey } from './local-server.ts';
@@ -123,7 +123,7 @@ export class DockerLink implements DockerClusterLink {
     const { code } = await new Promise<CloseEvent>((resolve) => socket.addEventListener('close', resolve));
     connection.abort();
     requests.forgetVisitors();
-    if (code === unknownKey && dockerClusterKey.read() === key) dockerClusterKey.write(undefined);
+    if (code === unknownKey && dockerClusterKey.read() === key) void dockerClusterKey.write(undefined);
     this.#setState('connecting');
   }
 

@@ -3,8 +3,8 @@
 
 import { type Cancel, sleep } from '../../env/clock.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import { dockerSlotOf } from '../storage/sandboxes/kinds.ts';
-import { sandboxUrl } from '../storage/sandboxes/list.ts';
+import { dockerSlotOf } from '../sandbox/kinds.ts';
+import { sandboxUrl } from '../storage/sandboxes/navigation.ts';
 import { connectToChannel, fetchDockerCluster } from './docker-link.ts';
 import { dockerClusterKey } from './local-server.ts';
 import { lockNameOf } from './page-lock.ts';

@@ -10,7 +10,7 @@ import { blobsOfImages } from '../../image-store/image-blobs.ts';
 import { downloadManifest } from '../../machine/image.ts';
 import type { TransferOptions } from '../cluster.ts';
 import { layerDisk } from '../storage/names.ts';
-import { sitePrefix } from '../storage/site/course.ts';
+import { sitePrefix } from './site.ts';
 
 export interface OfflineNeeds {
   /** Names that the site does not have are ignored. */

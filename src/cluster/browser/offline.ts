@@ -8,7 +8,7 @@ import { messageOf, wrapError } from '../../lib/errors.ts';
 import { downloadImageFile, downloadManifest, fileOf } from '../../machine/image.ts';
 import { backgroundDelayMs } from '../../machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
-import { ownSiteKey } from '../storage/site/course.ts';
+import { ownSiteKey } from './site.ts';
 
 /** A process that never finishes starting must not prevent offline use. */
 const maxStartSeconds = 300;

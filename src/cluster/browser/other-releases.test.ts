@@ -1,6 +1,4 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { writeEntry } from '../storage/sandboxes/list.ts';
-import { stubBrowser } from '../storage/testing/browser.ts';
 import { locksOfOtherReleases } from './other-releases.ts';
 
 const own = 'https://a.test/site/assets/index-new.js';
@@ -34,9 +32,7 @@ test.each<[string, boolean, LockManagerSnapshot]>([
     { held: [exclusive('drydock/scratch'), exclusive('disk drydock/sandbox-1/a')] },
   ],
 ])('%s stops the page: %s', async (_, stops, { held = [], pending }) => {
-  stubBrowser();
-  writeEntry({ id: 'sandbox-1', title: 'Lab', created: 0, opened: 0 });
   const query = async () => ({ held: [{ ...script(own), clientId: 'this' }, ...held], pending });
   vi.stubGlobal('navigator', { locks: { query } });
-  expect((await locksOfOtherReleases(own)).length > 0).toBe(stops);
+  expect((await locksOfOtherReleases(own, ['sandbox-1'])).length > 0).toBe(stops);
 });

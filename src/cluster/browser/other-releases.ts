@@ -7,7 +7,6 @@
 
 import { timeoutSignal } from '../../env/clock.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import { currentSandbox, listSandboxes } from '../storage/sandboxes/list.ts';
 import { lockNameOf } from './page-lock.ts';
 
 /** Real ms until the locks are read again: one that another tab gave up may have passed to a tab of this release. */
@@ -20,13 +19,13 @@ const fileOf = (url: string) => url.replace(/^.*\/|\?.*/g, '');
  * The names of the locks that show such a tab. `script` is the URL of this page's entry script. A site at another path
  * counts only if it shows one of this site's sandboxes, because a course has its own storage.
  */
-export async function locksOfOtherReleases(script: string): Promise<string[]> {
+export async function locksOfOtherReleases(script: string, sandboxIds: readonly string[]): Promise<string[]> {
   const { held = [], pending = [] } = await navigator.locks.query();
   const locks = [...held, ...pending].map(({ name = '', ...lock }) => ({ name, ...lock }));
   const shared = locks.filter(({ mode }) => mode === 'shared');
   const ownTabs = shared.filter(({ name }) => fileOf(name) === fileOf(script)).map(({ clientId }) => clientId);
   const scriptFolder = new URL('./', script).href;
-  const sandboxLocks = [currentSandbox, ...listSandboxes()].map(({ id }) => lockNameOf(id));
+  const sandboxLocks = sandboxIds.map(lockNameOf);
   return [
     ...shared.filter(({ name }) => name.startsWith(scriptFolder)),
     ...locks.filter(({ name }) => sandboxLocks.includes(name)),
@@ -36,10 +35,10 @@ export async function locksOfOtherReleases(script: string): Promise<string[]> {
 }
 
 /** Resolves once no such tab is left. */
-export async function otherReleasesClosed(script: string): Promise<void> {
+export async function otherReleasesClosed(script: string, sandboxIds: readonly string[]): Promise<void> {
   const clock = new ScaledClock();
   for (;;) {
-    const [name] = await locksOfOtherReleases(script);
+    const [name] = await locksOfOtherReleases(script, sandboxIds);
     if (!name) return;
     // Unlike a query, a request makes the browser evict a page that holds the lock in its back/forward cache.
     const { signal } = timeoutSignal(clock, recheckInterval);

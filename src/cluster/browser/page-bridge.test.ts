@@ -6,6 +6,7 @@ import type { Cluster } from '../cluster.ts';
 import { contextMoved } from '../config/bridge-protocol.ts';
 import { defaultClusterConfig, withDockerHosts } from '../config/config.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
+import { storedKey } from '../storage/site/server-keys.ts';
 import { PageBridge } from './page-bridge.ts';
 
 /** Whether the local server supports Docker hosts. */
@@ -59,7 +60,7 @@ beforeEach(async () => {
   vi.stubGlobal('WebSocket', PageSocket);
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('location', { href: 'http://127.0.0.1:4173/' });
-  vi.stubGlobal('localStorage', { getItem: () => 'key' });
+  await storedKey('bridge').write('key');
   done = [];
   sockets.length = 0;
   const fakeCluster = {

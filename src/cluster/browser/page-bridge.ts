@@ -11,23 +11,16 @@ import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type BridgeWelcome, type ContextClaim, contextMoved, revoked } from '../config/bridge-protocol.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
-import { dockerClusterOf } from '../storage/sandboxes/kinds.ts';
+import { dockerClusterOf } from '../sandbox/kinds.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { mayUseLocalServer, takesFreeContext } from '../storage/sandboxes/trust.ts';
+import { storedKey } from '../storage/site/server-keys.ts';
 import { BridgeRequests } from './bridge-requests.ts';
-import {
-  connectToServer,
-  dockerClusterKey,
-  redeemInvitation,
-  serverAddress,
-  storedKey,
-  unknownKey,
-} from './local-server.ts';
+import { connectToServer, dockerClusterKey, redeemInvitation, serverAddress, unknownKey } from './local-server.ts';
 
-const keyName = 'drydock/bridge';
-const ownKey = storedKey(keyName);
+const ownKey = storedKey('bridge');
 /** Identifies this browser's cluster to the server, Docker Engines and external etcds. */
-const ownCluster = storedKey('drydock/docker/cluster');
+const ownCluster = storedKey('docker/cluster');
 /** A standard WebSocket close code. */
 const normalClosure = 1000;
 const minBackoffMs = 1000;
@@ -44,17 +37,16 @@ export function acceptInvitations(): Promise<void> {
 async function acceptInvitation(): Promise<void> {
   const key = await redeemInvitation();
   if (key === undefined) return;
-  if (dockerClusterOf(currentSandbox)) return dockerClusterKey.write(key);
-  ownKey.write(key);
-  dispatchEvent(new Event(keyName));
+  await (dockerClusterOf(currentSandbox) ? dockerClusterKey : ownKey).write(key);
 }
 
 /** How processes connect to the local server. Undefined until this browser is authorized. */
 export function localServer(): LocalServer | undefined {
   const key = ownKey.read();
   if (key === null || !mayUseLocalServer(currentSandbox)) return undefined;
-  const cluster = ownCluster.read() ?? randomHex(systemRandom, 16);
-  ownCluster.write(cluster);
+  const stored = ownCluster.read();
+  const cluster = stored ?? randomHex(systemRandom, 16);
+  if (stored === null) void ownCluster.write(cluster);
   return { url: serverAddress(`/${cluster}/${currentSandbox.id}`), key, cluster };
 }
 
@@ -100,8 +92,7 @@ export class PageBridge implements ClusterBridge {
       this.#backoff = 0;
       this.#connect();
     };
-    addEventListener(keyName, newKey, { signal });
-    addEventListener('storage', (event) => (event as StorageEvent).key === keyName && newKey(), { signal });
+    signal.addEventListener('abort', ownKey.watch(newKey));
     signal.addEventListener(
       'abort',
       every(clock, retryInterval, () => this.open && this.#retryExternal()),
@@ -124,7 +115,7 @@ export class PageBridge implements ClusterBridge {
   }
 
   cut(): void {
-    ownKey.write(undefined);
+    void ownKey.write(undefined);
     this.#socket?.close(revoked);
   }
 
@@ -217,7 +208,7 @@ export class PageBridge implements ClusterBridge {
     this.open = false;
     this.#requests.forgetVisitors();
     this.#notify();
-    if (code === unknownKey) ownKey.write(undefined);
+    if (code === unknownKey) void ownKey.write(undefined);
     if (this.#ending.signal.aborted) return;
     if (code === contextMoved) return void this.#connect();
     // The server may be restarting, or gone permanently.

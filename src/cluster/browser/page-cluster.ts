@@ -13,13 +13,7 @@ import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { dockerClusterConfig } from '../config/docker-cluster.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
-import { volumeSetKey, volumesOf } from '../storage/names.ts';
-import { PageStorage } from '../storage/page-storage.ts';
-import { running } from '../storage/sandboxes/access.ts';
-import { dockerClusterOf, replaySlot } from '../storage/sandboxes/kinds.ts';
-import { currentSandbox, keepSandbox, unlistedIds } from '../storage/sandboxes/list.ts';
-import { maintainSandboxes } from '../storage/sandboxes/maintenance.ts';
-import { loadSettings, readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
+import { dockerClusterOf, replaySlot } from '../sandbox/kinds.ts';
 import {
   configKey,
   dockerHostsKey,
@@ -28,7 +22,14 @@ import {
   storedConfig,
   storedExternalEtcd,
   storedSeed,
-} from '../storage/sandboxes/stored-config.ts';
+} from '../sandbox/stored-config.ts';
+import { records } from '../storage/learner/records.ts';
+import { volumeSetKey, volumesOf } from '../storage/names.ts';
+import { PageStorage } from '../storage/page-storage.ts';
+import { running } from '../storage/sandboxes/access.ts';
+import { currentSandbox, findSandbox, keepSandbox } from '../storage/sandboxes/list.ts';
+import { maintainStorage } from '../storage/sandboxes/maintenance.ts';
+import { readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
 import { mayUseLocalServer, needsHostApproval } from '../storage/sandboxes/trust.ts';
 import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import type { DockerLink } from './docker-link.ts';
@@ -62,7 +63,6 @@ const implausibleFileBytes = 100e6;
 /** Starts or follows the cluster. Rejects with advice if the browser lacks a required feature. */
 export async function startPageCluster(options: PageClusterOptions): Promise<Cluster> {
   if (!isSecureContext) throw new Error(insecure(location));
-  await loadSettings();
   const config = configNow(options);
   const lock = await lockCluster(config.name);
   return 'now' in lock ? run(options, lock.now) : follow(config, options, lock.later);
@@ -115,12 +115,11 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   let dockerLink: DockerLink | undefined;
   let egress: EgressPolicy | undefined;
   try {
-    if (unlistedIds().includes(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
-    // Another tab may have archived some settings before this one got the lock.
-    await loadSettings();
+    // The tab that held the lock may have changed the settings, or deleted the sandbox.
+    await records.refresh(['sandboxes', 'sandboxSettings']);
+    if (!findSandbox(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
     if (dockerCluster) dockerLink = await (await import('./docker-link.ts')).DockerLink.open(dockerCluster);
-    if (needsHostApproval(currentSandbox))
-      egress = (await import('../storage/sandboxes/host-approvals.ts')).hostApprovals;
+    if (needsHostApproval(currentSandbox)) egress = (await import('./host-approvals.ts')).hostApprovals;
   } catch (error) {
     lock.release();
     throw error;
@@ -224,7 +223,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   addEventListener('pagehide', endSharing, { signal });
   document.addEventListener('visibilitychange', updateVisibility, { signal });
   updateVisibility();
-  void maintainSandboxes();
+  void maintainStorage();
   const noteWork = collectGarbageAfterWork(eventsPerGc);
   cluster.trace.subscribe((events) => noteWork(events.length));
   let nodeImage: Promise<void> | undefined;

@@ -11,9 +11,10 @@ import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
 import type { Cluster, ClusterClock, Faults, RemoteClusterInfo, TerminalSession } from '../cluster.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../config/config.ts';
-import { connectToServer, redeemInvitation, storedKey, unknownRemoteKey } from './local-server.ts';
+import { storedKey } from '../storage/site/server-keys.ts';
+import { connectToServer, redeemInvitation, unknownRemoteKey } from './local-server.ts';
 
-const ownKey = storedKey('drydock/window');
+const ownKey = storedKey('window');
 const unauthorizedMessage =
   'This browser is not authorized, or drydock has restarted. Open the URL that drydock --kubeconfig=FILE prints in its terminal.';
 const serverDownMessage = 'the local drydock server is not responding: is it still running?';
@@ -50,7 +51,7 @@ function connect(key: string): Promise<Connection> {
 export async function startRemoteCluster(): Promise<Cluster> {
   const invited = async () => {
     const key = await redeemInvitation();
-    if (key !== undefined) ownKey.write(key);
+    if (key !== undefined) await ownKey.write(key);
     return key;
   };
   // Opening a new invitation in the same tab changes only the URL fragment.

@@ -28,8 +28,8 @@ import { adminUser, apiServerUrl, type ClusterPlan, makeCredentials, processSeed
 import type { DockerFaults, Progress } from '../processes/process.ts';
 import { type Requests, requestsTo } from '../requests.ts';
 import { diskOf, volumesOf } from '../storage/names.ts';
-import { sitePrefix } from '../storage/site/course.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
+import { sitePrefix } from './site.ts';
 import { spawn, spawnEmulator, spawnEtcdProxy, spawnFileServer } from './spawn-worker.ts';
 import type { WorkerClusterOptions } from './worker-cluster-options.ts';
 import type { WorkerProcess } from './worker-process.ts';

@@ -1,13 +1,13 @@
 // The names of a sandbox's IndexedDB databases. Workers import this too.
 
-/** The ID of a plain site's first sandbox, whose settings and images have no prefix. */
+/** The ID of a plain site's first sandbox. */
 export const firstId = 'drydock';
 export const idPrefix = 'sandbox-';
 
 /** The disk of a process; without one, the prefix of everything that resetting the cluster deletes. */
 export const diskOf = (id: string, process = ''): string => `drydock/${id}/${process}`;
 
-/** The prefix of what outlives a reset. Tabs that run storage format 1 delete nothing here. */
+/** The prefix of what outlives a reset. */
 export const dataOf = (id: string): string => `drydock-data/${id}/`;
 
 export const filesDatabaseOf = (id: string): string => `${dataOf(id)}files`;
@@ -20,6 +20,9 @@ export function imageDiskOf(id: string): string {
   if (id.startsWith(idPrefix)) return `${dataOf(id)}images`;
   return id.startsWith('separate-') ? diskOf(id, 'images') : 'drydock images';
 }
+
+/** The prefixes of all databases of a sandbox. */
+export const databasesOf = (id: string): string[] => [diskOf(id), dataOf(id), imageDiskOf(id), `damaged/${diskOf(id)}`];
 
 /** The package mirror's cache, which a site's sandboxes share. */
 export const packageDisk = 'drydock packages';

@@ -2,7 +2,9 @@
 
 import type { WorkerCluster } from '../browser/worker-cluster.ts';
 import type { ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
-import { findSandbox, selectSandbox, writeEntry } from './sandboxes/list.ts';
+import { records } from './learner/records.ts';
+import { findSandbox, updateSandbox } from './sandboxes/list.ts';
+import { selectSandbox } from './sandboxes/navigation.ts';
 
 export class PageStorage implements ClusterStorage {
   /** Resolves when no operation is in progress that a handover to another tab would interrupt. */
@@ -27,29 +29,30 @@ export class PageStorage implements ClusterStorage {
 
   async open(file: Blob, options: OpenOptions = {}): Promise<void> {
     const listed = findSandbox(this.#asides.get(file) ?? '');
-    if (listed) writeEntry({ ...listed, previous: this.#cluster.config.name });
+    if (listed) updateSandbox(listed.id, { previous: this.#cluster.config.name });
     const { id } = listed ?? (await this.#import(file, options));
     await (await import('./sandbox-file/export.ts')).flushRunning();
     history.replaceState(history.state, '', selectSandbox(id, location.hash));
     this.#opened = true;
+    // The caller reloads the page next.
+    await records.flush();
   }
 
   async #import(file: Blob, { progress = true, ...options }: OpenOptions) {
-    const [{ importSandbox }, { mergeProgress }, { unpackSandbox }] = await Promise.all([
-      import('./sandbox-file/import.ts'),
-      import('./learner/progress.ts'),
-      import('./sandbox-file/sandbox-file.ts'),
+    const [{ addFileData, importSandbox, learnerDataOf }, { unpackSandbox }] = await Promise.all([
+      import('./operations.ts'),
+      import('../sandbox/sandbox-file.ts'),
     ]);
     const content = await unpackSandbox(file);
+    const { lessons, settings, importedLessons } = learnerDataOf('kept' in content ? content.kept : {});
     const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
     const sandbox = await importSandbox(file, { ...options, title, isOthersWork: !progress });
-    if (progress && 'kept' in content) await mergeProgress(content.kept, sandbox.id);
+    if (progress) await addFileData({ lessons, settings, importedLessons }, sandbox.id);
     return sandbox;
   }
 
   async setAside(): Promise<Blob | undefined> {
-    const { exportSandbox, migrateSetAside } = await import('./index.ts');
-    await migrateSetAside();
+    const { exportSandbox } = await import('./sandbox-file/export.ts');
     const own = findSandbox(this.#cluster.config.name);
     const previous = this.#opened ? own : findSandbox(own?.previous ?? '');
     if (!previous) return undefined;

@@ -97,8 +97,9 @@ function replay(volume: StoredVolume, journal: JournalEdit[]): void {
 export async function replayJournals(database: string, volume: StoredVolume): Promise<void> {
   for (const key of journalKeys(database)) {
     const text = localStorage.getItem(key);
+    if (text === null) continue;
     try {
-      replay(volume, JSON.parse(text ?? '[]'));
+      replay(volume, JSON.parse(text));
       await volume.sync();
       if (localStorage.getItem(key) === text) localStorage.removeItem(key);
     } catch (error) {

@@ -6,6 +6,10 @@
 const explanation = /\s(?:because|since|which)\s/i;
 /** Whole words only: "not-ready" is a value. */
 const negation = /(?<![\w./-])(?:not|no|never|neither|nor|except|without|but|instead|than|\w+n['’]t)(?![\w./:-])|!=/i;
+/** In "404 Not Found", it describes the status code and does not deny it. */
+const statusText = /(?<=\b\d{3}):? \(?(?:method )?not? [a-z]+/i;
+/** In "the pod does not tolerate the taint", it says something about its subject, and does not deny what follows. */
+const negatedVerb = /\b(?:(?:do|does|did|can|could)(?: ?not|n?['’]t)|ha(?:s|ve) no) (?!think|believe|know|be\b)/i;
 const alternative = /\s(?:or|vs\.?|versus|\/|\|\|?)\s|\(or\s/i;
 /** A comma before fewer than three digits is a decimal comma. */
 const enumeration = /\sand\s|[;&]|(?<!\d),|,(?!\d\d?\b)/i;
@@ -37,6 +41,11 @@ function lookalikes(text: string): string[][] {
 /** For an answer that `passes`: whether it asserts the right value, and no other. */
 export async function isSingleAnswer(answer: string, passes: (text: string) => Promise<boolean>): Promise<boolean> {
   if (code.test(answer)) return true;
+  const bareStatus = answer.replace(statusText, '');
+  if (bareStatus !== answer && (await passes(bareStatus))) return isSingleAnswer(bareStatus, passes);
+  const [subject = '', predicate] = answer.split(negatedVerb);
+  if (predicate && subject.trim() && !(await passes(subject.trim())) && (await passes(predicate)))
+    return (await isSingleAnswer(predicate, passes)) && !negation.test(subject);
   /** Undefined if no part is right. */
   async function judge(parts: string[]): Promise<{ right: string; wrong: string[] } | undefined> {
     const verdicts = await Promise.all(parts.map(passes));

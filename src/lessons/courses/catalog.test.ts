@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test, vi } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { readReport } from '../../cluster/storage/learner/work.ts';
+import { readReport } from '../../cluster/learner/work-report.ts';
 import { drawPaper } from '../exams/task-sets.ts';
 import { writeProgress } from '../progress/progress-file.ts';
 import { readStudent } from '../progress/student.ts';
@@ -12,7 +12,7 @@ import { publishCourse } from './published.ts';
 
 // Test files share their modules.
 vi.resetModules();
-vi.doMock('../../cluster/storage/site/course.ts', async (original) => ({
+vi.doMock('../../cluster/browser/site.ts', async (original) => ({
   ...(await original<object>()),
   siteCourse: { url: 'https://school.example/course/0.json' },
 }));
@@ -37,7 +37,7 @@ const fetch = vi.fn(async () => Response.json(published));
 vi.stubGlobal('fetch', fetch);
 afterAll(() => {
   vi.unstubAllGlobals();
-  vi.doUnmock('../../cluster/storage/site/course.ts');
+  vi.doUnmock('../../cluster/browser/site.ts');
   vi.resetModules();
 });
 

@@ -2,7 +2,7 @@
 // references.ts then checks its IDs against the lessons and tasks.
 
 import { isMap } from 'yaml';
-import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
+import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { parseReportUrl, reportUrlProblem } from '../../lib/report-url.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';

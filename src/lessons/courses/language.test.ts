@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { readProgress, viewLesson } from '../render/view.ts';
+import { noProgress } from '../../cluster/learner/progress.ts';
+import { viewLesson } from '../render/view.ts';
 import { readOwnLesson } from './contents.ts';
 import { parseCourse } from './format.ts';
 import { type PublishedCourse, publishCourse } from './published.ts';
@@ -33,7 +34,7 @@ function publish(yaml: string): PublishedCourse {
 
 function languageOfLesson(course: PublishedCourse) {
   const renderer = { block: String, inline: String };
-  return viewLesson(readOwnLesson(course, 'course.web'), readProgress(undefined), renderer).language;
+  return viewLesson(readOwnLesson(course, 'course.web'), noProgress, renderer).language;
 }
 
 test("a course's own lessons have its language", () => {

@@ -1,6 +1,6 @@
 // Loads the page's course: the one that the site publishes, or else Drydock's own.
 
-import { siteCourse } from '../../cluster/storage/site/course.ts';
+import { siteCourse } from '../../cluster/browser/site.ts';
 import { download } from '../../env/download.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { PublishedCourse } from './published.ts';

@@ -1,7 +1,7 @@
 // The IDs of a course's own lessons and exam tasks: "course.FOLDER". They depend only on the folder's name, so URLs and
 // progress survive moving it. Bundled IDs have no dot, and imported ones start with "~".
 
-import { ownIdPrefix } from '../../cluster/storage/site/course.ts';
+import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { currentId } from '../progress/former-ids.ts';
 
 export const isOwnId = (id: string): boolean => id.startsWith(ownIdPrefix);

@@ -1,6 +1,6 @@
 // Reads the paths in course.yaml, which must stay inside the course's folder.
 
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
 import type { Field, YamlReader } from './yaml-reader.ts';
 
 export interface PathEntry {

@@ -1,6 +1,6 @@
 // A course as the page loads it: the JSON file that `drydock export --course` writes.
 
-import type { Texts } from '../../cluster/storage/learner/imported-record.ts';
+import type { Texts } from '../../cluster/learner/imported-lesson.ts';
 import type { ImageMap } from '../../cri/image-map.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';

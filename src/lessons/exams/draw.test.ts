@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readDraw, writeDraw } from './draw.ts';
+import { drawOf, readDraw } from './draw.ts';
 import { createPaper, type PaperTask } from './paper.ts';
 import { solutionOf } from './solution.ts';
 import { readTemplate } from './template.ts';
@@ -18,6 +18,9 @@ const seen = (tasks: PaperTask[]) =>
     return { text, namespace, domain, weight, checks, solution: solutionOf(task), revisit: template.revisit };
   });
 
+/** As the sandbox's setting gives it back. */
+const storedDraw = (tasks: PaperTask[]): unknown => JSON.parse(JSON.stringify(drawOf(tasks)));
+
 const original = '{app: [orders, billing, search]}';
 const other = template('other', original);
 
@@ -29,7 +32,7 @@ test.each([
   const [before, after] = [template('scale', original), template('scale', vary, '@{app}', 9)];
   for (let seed = 0; seed < 40; seed++) {
     const paper = createPaper([before, other], 'ckad', `${seed}`);
-    expect(seen(readDraw(writeDraw(paper), [other, after], 'ckad', `${seed}`))).toEqual(seen(paper));
+    expect(seen(readDraw(storedDraw(paper), [other, after], 'ckad', `${seed}`))).toEqual(seen(paper));
   }
 });
 
@@ -37,23 +40,23 @@ test.each(['course.scale', '~scale'])('a sitting keeps the task %s after it is r
   const paper = createPaper([template(id, original)], 'ckad', 's');
   const rewritten = template(id, '{app: [cart], tier: [web]}', '@{app}-@{tier}');
   for (const bank of [[rewritten], []])
-    expect(seen(readDraw(writeDraw(paper), bank, 'ckad', 's'))).toEqual(seen(paper));
+    expect(seen(readDraw(storedDraw(paper), bank, 'ckad', 's'))).toEqual(seen(paper));
 });
 
 test('a bundled task gets a value for a variable that a later release adds', () => {
-  const draw = writeDraw(createPaper([template('scale', '{app: [cart]}')], 'ckad', 's'));
+  const draw = storedDraw(createPaper([template('scale', '{app: [cart]}')], 'ckad', 's'));
   const later = template('scale', '{app: [orders], tier: [web]}', '@{app}-@{tier}');
   expect(readDraw(draw, [later], 'ckad', 's')[0]?.text).toBe('Scale cart-web.');
   expect(() => readDraw(draw, [], 'ckad', 's')).toThrow('scale is not in this release');
 });
 
-test.each(['', '{}', '[null]', '[{"id":"other","namespace":"a","domain":"d","weight":1,"values":{"app":1}}]'])(
+test.each([[''], [{}], [[null]], [[{ id: 'other', namespace: 'a', domain: 'd', weight: 1, values: { app: 1 } }]]])(
   'reports the damaged draw %j',
-  (text) => expect(() => readDraw(text, [other], 'ckad', 's')).toThrow('damaged'),
+  (draw) => expect(() => readDraw(draw, [other], 'ckad', 's')).toThrow('damaged'),
 );
 
 test("a course's task keeps its language after a reload", () => {
   const task = { ...template('course.scale', original), language: { lang: 'de', dir: 'ltr' } as const };
-  const [reloaded] = readDraw(writeDraw(createPaper([task], 'ckad', 's')), [task], 'ckad', 's');
+  const [reloaded] = readDraw(storedDraw(createPaper([task], 'ckad', 's')), [task], 'ckad', 's');
   expect(reloaded?.template.language).toEqual(task.language);
 });

@@ -1,7 +1,6 @@
 // The tasks that were drawn for an exam sitting, as its sandbox stores them (docs/contributing/storage-formats.md).
 // The set-up runs only once, so the text, marks and solutions must still match it if the teacher later changes a task.
 
-import { attempt } from '../../lib/errors.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { ExamName } from './curricula.ts';
 import type { PaperTask } from './paper.ts';
@@ -17,13 +16,12 @@ interface DrawnTask extends Pick<PaperTask, 'namespace' | 'values' | 'domain' | 
 /** Bundled IDs have neither "~" nor ".". */
 const isBundled = (id: string) => /^[\w-]+$/.test(id);
 
-export function writeDraw(tasks: readonly PaperTask[]): string {
-  const drawn = tasks.map(({ template: { id, revisit, files }, namespace, values, domain, weight }): DrawnTask => {
+export function drawOf(tasks: readonly PaperTask[]): DrawnTask[] {
+  return tasks.map(({ template: { id, revisit, files }, namespace, values, domain, weight }): DrawnTask => {
     const used = [...files].filter(([path]) => !/^(ways|wrong)\//.test(path));
     const copy = isBundled(id) ? undefined : { revisit, files: Object.fromEntries(used) };
     return { id, namespace, values, domain, weight, ...(copy && { copy }) };
   });
-  return JSON.stringify(drawn);
 }
 
 const isStringMap = (value: unknown): value is Values =>
@@ -36,11 +34,10 @@ const isDrawn = (task: DrawnTask) =>
   Number.isFinite(task.weight) &&
   (!task.copy || (typeof task.copy.revisit === 'string' && isStringMap(task.copy.files)));
 
-/** `bundled` are the tasks of this release. Throws if the text is damaged, or names a task that is not among them. */
-export function readDraw(text: string, bundled: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {
-  const drawn = attempt((): DrawnTask[] => JSON.parse(text));
+/** `bundled` are the tasks of this release. Throws if the draw is damaged, or names a task that is not among them. */
+export function readDraw(drawn: unknown, bundled: readonly TaskTemplate[], exam: ExamName, seed: string): PaperTask[] {
   if (!Array.isArray(drawn) || !drawn.every(isDrawn)) throw new Error('The stored tasks of this paper are damaged.');
-  return drawn.map(({ id, namespace, values, domain, weight, copy }) => {
+  return drawn.map(({ id, namespace, values, domain, weight, copy }: DrawnTask) => {
     const current = bundled.find((each) => each.id === id);
     const template = copy
       ? { ...readTemplate(id, new Map(Object.entries(copy.files))), revisit: copy.revisit, language: current?.language }

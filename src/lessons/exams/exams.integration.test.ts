@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../../../scripts/lib/lesson-folders.ts';
-import { readReport } from '../../cluster/storage/learner/work.ts';
+import { readReport } from '../../cluster/learner/work-report.ts';
 import { readImported } from '../format/imported.ts';
 import { writeProgress } from '../progress/progress-file.ts';
 import { readStudent } from '../progress/student.ts';
 import { curricula, examNames } from './curricula.ts';
-import { readDraw, writeDraw } from './draw.ts';
+import { drawOf, readDraw } from './draw.ts';
 import { faultOf } from './faults.ts';
 import { clusterFor, createPaper, drawTasks, forHollowNodes, selectTasks } from './paper.ts';
 import { formatPaperId, parsePaperId } from './paper-id.ts';
@@ -73,7 +73,7 @@ test('the node fault gets a worker that no other task reserves', () => {
 test('an unfinished CKA paper in format 1 keeps its tasks, variations, nodes and weights', () => {
   const paper = createPaper(tasksOfSitting(bank, [], earlier.sitting), 'cka', earlier.seed);
   expect(paper).toMatchObject(earlier.paper);
-  expect(readDraw(writeDraw(paper), bank, 'cka', 'another seed').map(({ files }) => files)).toEqual(
+  expect(readDraw(drawOf(paper), bank, 'cka', 'another seed').map(({ files }) => files)).toEqual(
     paper.map(({ files }) => files),
   );
 });

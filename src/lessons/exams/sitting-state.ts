@@ -1,6 +1,6 @@
 // The stored state of a sitting (docs/contributing/storage-formats.md), and the time limit that follows from it.
 
-import type { TaskOrigin } from '../../cluster/storage/learner/sitting.ts';
+import type { TaskOrigin } from '../../cluster/learner/sitting.ts';
 import { type ExtraTime, readExtraTime, withExtraTime } from './extra-time.ts';
 import { minutesFor } from './paper.ts';
 

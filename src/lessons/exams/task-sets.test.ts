@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
-import { mergeLessons, splitLessons } from '../../cluster/storage/learner/imported-record.ts';
-import { withTaskOrigins } from '../../cluster/storage/learner/sitting.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { mergeLessons, splitLessons } from '../../cluster/learner/imported-lesson.ts';
+import { readStored } from '../../cluster/storage/sandboxes/settings.ts';
+import { stubBrowser, unstubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { openPage } from '../../cluster/storage/testing/page.ts';
 import { parsePaperId } from './paper-id.ts';
 import { drawPaper, taskSets, tasksOfSitting } from './task-sets.ts';
 
@@ -28,10 +30,17 @@ test("a sitting finds its tasks or their revisions, and never another source's",
   expect(() => tasksOfSitting([], other, sitting)).toThrow('is missing');
 });
 
-test('a sitting without origins keeps its tasks after an import, and in another browser', () => {
+test('a sitting without origins keeps its tasks after an import, and in another browser', async () => {
   const later = mergeLessons(teacher, other);
   expect(tasksOfSitting([], later, { tasks: ids })).toEqual(tasks);
-  const key = 'drydock/exam-sitting';
-  const saved = withTaskOrigins({ [key]: JSON.stringify({ tasks: ids }) }, later);
-  expect(tasksOfSitting([], student, JSON.parse(saved[key]!))).toEqual(tasks);
+
+  stubBrowser();
+  onTestFinished(unstubBrowser);
+  const collection = (lessons: typeof teacher) =>
+    JSON.stringify({ name: lessons[0]!.source, texts: Object.assign({}, ...lessons.map(({ texts }) => texts)) });
+  localStorage.setItem('drydock/lessons-brought', collection(teacher));
+  localStorage.setItem('drydock/lessons-stored/other', collection(other));
+  localStorage.setItem('drydock/exam-sitting', JSON.stringify({ tasks: ids }));
+  await openPage();
+  expect(tasksOfSitting([], student, readStored('exam-sitting', { tasks: [] }))).toEqual(tasks);
 });

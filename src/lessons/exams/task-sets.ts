@@ -1,8 +1,8 @@
 // Groups imported tasks by source, so that a paper depends neither on other imports nor on this browser's IDs.
 
-import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
-import type { ImportedLesson } from '../../cluster/storage/learner/imported-record.ts';
-import { findTask, originOf, type TaskOrigin } from '../../cluster/storage/learner/sitting.ts';
+import { baseId, sourceTag } from '../../cluster/learner/imported-id.ts';
+import type { ImportedLesson } from '../../cluster/learner/imported-lesson.ts';
+import { findTask, originOf, type TaskOrigin } from '../../cluster/learner/sitting.ts';
 import { readImported } from '../format/imported.ts';
 import type { ExamName } from './curricula.ts';
 import { forHollowNodes, selectTasks } from './paper.ts';

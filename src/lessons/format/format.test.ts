@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readProgress, viewLesson } from '../render/view.ts';
+import { noProgress } from '../../cluster/learner/progress.ts';
+import { viewLesson } from '../render/view.ts';
 import { readFolder } from './folder.ts';
 import { parseLesson } from './format.ts';
 
@@ -193,7 +194,7 @@ More.
   test('shows the introduction without changing question IDs', () => {
     const source = plain.replace('## First', '# Title\nWelcome.\n## First');
     const lesson = readFolder('a', new Map([['lesson.md', source]]));
-    const { steps } = viewLesson(lesson, readProgress({}), { block: String, inline: String });
+    const { steps } = viewLesson(lesson, noProgress, { block: String, inline: String });
     expect(steps[0]?.blocks).toMatchObject([{ html: 'Welcome.' }, { html: 'Text.' }, { question: { id: '1.1' } }]);
   });
 

@@ -1,6 +1,6 @@
 // Parses a scenario's index.json, and finds the files that it refers to.
 
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { compileGlob } from '../../lib/glob.ts';
 import { isObject } from '../../lib/is-object.ts';

@@ -1,6 +1,6 @@
 // Finds the pictures that come with a scenario. Others are never loaded, because that would contact their servers.
 
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
 import { attempt } from '../../lib/errors.ts';
 import { referencesOf } from '../format/references.ts';
 import { binaryMark } from './scenario.ts';

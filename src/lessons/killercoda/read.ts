@@ -3,7 +3,7 @@
 import { emulationName } from '../../api/emulation.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { nodeMemory } from '../../cluster/config/node-resources.ts';
-import { resolvePath } from '../../cluster/storage/learner/imported-record.ts';
+import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';

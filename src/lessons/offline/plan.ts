@@ -24,7 +24,7 @@ export class OfflinePlanner {
   readonly #imports: Imports;
   readonly #byLesson = new Map<string, Promise<OfflinePlan>>();
 
-  constructor(content: Pick<OfflineContent, 'filesFor' | 'index'>, imports: Imports = {}) {
+  constructor(content: Pick<OfflineContent, 'filesFor' | 'index'>, imports: Imports) {
     this.#content = content;
     this.#imports = imports;
   }

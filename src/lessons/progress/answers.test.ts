@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noWork } from '../../cluster/storage/learner/work.ts';
+import { noWork } from '../../cluster/learner/work.ts';
 import { lessonCatalog } from '../index.ts';
 import { choiceOrder, isCorrect, tally } from './answers.ts';
 import { classList } from './class-list.ts';

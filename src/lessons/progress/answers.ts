@@ -1,10 +1,10 @@
 // Orders a question's choices for a learner, grades an answer, and tallies a class's answers.
 
-import { allAnswers } from '../../cluster/storage/learner/combine-progress.ts';
-import type { Answer, Progress } from '../../cluster/storage/learner/progress-record.ts';
+import type { Progress } from '../../cluster/learner/progress.ts';
+import type { Answer } from '../../cluster/learner/work.ts';
 import { seededRandom, shuffled } from '../../env/random.ts';
 import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
-import { answerKeys, type QuestionKey, storedAnswer } from './revisions.ts';
+import { answersTo, type QuestionKey } from './revisions.ts';
 
 type Choices = readonly { right: boolean }[];
 
@@ -20,9 +20,9 @@ export function shownAnswer(
   key: QuestionKey,
   { kind, choices }: { kind: 'quiz' | 'predict'; choices: Choices },
 ): Answer | undefined {
-  const all = answerKeys(progress.answers, key).flatMap((id) => allAnswers(progress, id));
+  const all = answersTo(progress, key);
   if (kind === 'predict') return all[0];
-  return all.find((answer) => isCorrect(choices, answer)) ?? storedAnswer(progress.answers, key);
+  return all.find((answer) => isCorrect(choices, answer)) ?? all.at(-1);
 }
 
 /** The indexes of the choices, in an order that depends only on `seed`. "All of the above" and the like stay last. */

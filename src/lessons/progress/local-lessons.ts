@@ -1,7 +1,7 @@
 // Assigns the entries of a progress file to the teacher's lessons. The IDs cannot simply be compared: those of imported
 // lessons with one folder name depend on the order of import.
 
-import { baseId, sourceTag } from '../../cluster/storage/learner/imported-id.ts';
+import { baseId, sourceTag } from '../../cluster/learner/imported-id.ts';
 import type { LessonSummary } from '../render/view.ts';
 import { currentId } from './former-ids.ts';
 import type { LessonEntry } from './progress-file.ts';

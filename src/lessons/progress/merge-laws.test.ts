@@ -1,170 +1,115 @@
-// The laws in combine-progress.ts, over generated histories of three computers that run any release and revision.
+// The laws of the record of work, over generated histories of three computers with wrong clocks and any revision.
 
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { allAnswers, combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
-import { type Answer, type Progress, readProgress } from '../../cluster/storage/learner/progress-record.ts';
-import { readReport } from '../../cluster/storage/learner/work.ts';
-import { isCorrect, shownAnswer } from './answers.ts';
-import { writeProgress } from './progress-file.ts';
+import { type LessonProgress, mergeLesson, noProgress, recordOfWork } from '../../cluster/learner/progress.ts';
+import { readLessonProgress } from '../../cluster/learner/read-progress.ts';
+import { mergeWork } from '../../cluster/learner/work.ts';
+import { readReport, reportOf } from '../../cluster/learner/work-report.ts';
+import { memoryRecords } from '../testing/record-host.ts';
 import { LessonRecord } from './record.ts';
 import { requiredTasks } from './revisions.ts';
-import { readStudent } from './student.ts';
 
-const choices = [true, false, false].map((right) => ({ right, text: '' }));
-const questions = [
-  { id: '1.1', isOnly: true, ask: '', choices },
-  { id: '2.1', isOnly: false, ask: '', choices },
-];
-const added: Record<string, number> = { c: 2, d: 3 };
-const lesson = { id: 'lab', title: 'Lab', tasks: [['a', 'b', 'c', 'd']], added, questions };
-/** "1.0" is the first question before text was added above it. */
-const answerIds = ['1.0', '1.1', '2.1'];
-
-const stored = (value: unknown) => readProgress(JSON.parse(JSON.stringify(value)));
-const merge = (own: Progress, other: Progress) => stored(combineProgress(own, other));
-
-/** What a release with this format keeps of a record. */
-function inFormat(format: number, progress: Progress): Progress {
-  const { otherAnswers: _, ...format4 } = progress;
-  const { revision: _revision, firstAnswers: _first, ...format3 } = format4;
-  const { sandbox: _sandbox, ...format2 } = format3;
-  const { submitted: _submitted, format: _format, ...format1 } = format2;
-  return stored([format1, { ...format2, format }, { ...format3, format }, format4][format - 1]);
-}
-
-function act(progress: Progress, action: (record: LessonRecord) => void): Progress {
-  let result = progress;
-  const isProgress = (key: string) => key.startsWith('lesson/');
-  action(
-    new LessonRecord(lesson.id, {
-      recall: (key) => (isProgress(key) ? result : undefined),
-      keep: (key, value) => {
-        if (isProgress(key)) result = stored(value);
-      },
-    }),
-  );
-  return result;
-}
+const tasks = ['a', 'b', 'c', 'd'];
+const lesson = { tasks: [tasks], added: { c: 2, d: 3 } };
 
 const computer = fc.nat(2);
-const time = fc.nat(1000);
-const answer = fc.oneof({ weight: 4, arbitrary: fc.nat(2) }, fc.subarray([0, 1, 2], { minLength: 1 }));
-const event = fc.oneof(
-  { weight: 4, arbitrary: fc.record({ question: fc.constantFrom(...answerIds), answer }) },
-  {
-    weight: 4,
-    arbitrary: fc.record({
-      tasks: fc.subarray(['a', 'b', 'c', 'd'], { minLength: 1 }),
-      revision: fc.integer({ min: 1, max: 3 }),
-      isHelped: fc.boolean(),
-      isRight: fc.constantFrom(true, true, false),
-      time,
-    }),
-  },
-  { weight: 2, arbitrary: fc.record({ from: computer }) },
-  fc.record({ format: fc.integer({ min: 1, max: 4 }) }),
-  fc.record({ enter: time }),
-  fc.record({ reset: time }),
+const someTasks = fc.subarray(tasks, { minLength: 1 });
+const action = fc.oneof(
+  fc.record({ question: fc.constantFrom('1.0', '2.1'), answer: fc.oneof(fc.nat(2), fc.subarray([0, 1, 2])) }),
+  { weight: 2, arbitrary: fc.record({ pass: someTasks, revision: fc.integer({ min: 1, max: 3 }) }) },
+  fc.record({ show: someTasks }),
+  fc.record({ submit: fc.constantFrom('x', 'y'), tries: someTasks }),
+  fc.record({ step: fc.nat(3) }),
+  fc.record({ reset: fc.constant(true) }),
+  fc.record({ bringBack: fc.constant(true) }),
+  fc.record({ restoreFrom: computer }),
 );
+const event = fc.record({ computer, sandbox: fc.constantFrom('one', 'two'), time: fc.nat(50), action });
+const history = fc.array(event, { maxLength: 30, size: 'max' });
+type History = typeof history extends fc.Arbitrary<infer T> ? T : never;
 
-const records = fc.array(fc.tuple(computer, event), { maxLength: 30, size: 'max' }).map((history) => {
-  const all = [0, 1, 2].map(() => readProgress({})) as [Progress, Progress, Progress];
-  for (const [at, each] of history) {
-    const own = all[at]!;
-    if ('from' in each) all[at] = merge(own, all[each.from]!);
-    else if ('format' in each) all[at] = inFormat(each.format, own);
-    else if ('reset' in each) all[at] = readProgress({ started: true, began: each.reset });
-    else
-      all[at] = act(own, (record) => {
-        if ('question' in each) return record.answer(each.question, each.answer);
-        if ('enter' in each) return record.enter(each.enter);
-        const tasks = each.tasks.filter((task) => (added[task] ?? 1) <= each.revision);
-        const byTask = <T>(value: T) => Object.fromEntries(tasks.map((task) => [task, value]));
-        record.update(({ helped, submitted, tries }) => ({
-          helped: each.isHelped && each.isRight ? [...helped, ...tasks] : helped,
-          submitted: { ...submitted, ...byTask(`${each.time}`) },
-          tries: { ...tries, ...byTask(each.time) },
-        }));
-        if (each.isRight) record.pass(tasks, each.time, each.revision);
-      });
+/** As it arrives in a backup. */
+const transferred = (progress: LessonProgress) => readLessonProgress(JSON.parse(JSON.stringify(progress)));
+
+function play(events: History, onChange?: (before: LessonProgress, after: LessonProgress, isLocal: boolean) => void) {
+  const computers = [memoryRecords(), memoryRecords(), memoryRecords()];
+  const stored = (at: number) => computers[at]!.progress.get('lab');
+  for (const { computer, sandbox, time, action } of events) {
+    const before = stored(computer);
+    const host = { ...computers[computer]!.hostIn(sandbox), now: () => time };
+    const record = new LessonRecord('lab', host);
+    if ('restoreFrom' in action) host.progress.add('lab', transferred(stored(action.restoreFrom)));
+    else record.enter();
+    if ('question' in action) record.answer(action.question, action.answer);
+    if ('pass' in action) record.pass(action.pass, action.revision);
+    if ('show' in action) record.markShown(action.show);
+    if ('submit' in action) record.submit('a', action.submit);
+    if ('tries' in action) record.countTries(action.tries);
+    if ('step' in action) record.goTo(action.step);
+    if ('reset' in action) record.beginAttempt(noProgress);
+    if ('bringBack' in action) record.makeCurrent();
+    onChange?.(before, stored(computer), !('restoreFrom' in action));
   }
-  return all;
-});
-
-const law = (name: string, check: (a: Progress, b: Progress, c: Progress) => void) =>
-  test(name, () =>
-    fc.assert(
-      fc.property(records, (all) => check(...all)),
-      { seed: 1, numRuns: 200 },
-    ),
-  );
-
-const isFinished = (progress: Progress) =>
-  requiredTasks(lesson, progress).every((task) => progress.passed.includes(task));
-const answerSet = (progress: Progress) =>
-  new Set(answerIds.flatMap((id) => allAnswers(progress, id).map((each) => JSON.stringify([id, each]))));
-
-function reportedAnswers(progress: Progress): Record<string, Answer> {
-  const lessons = [lesson as unknown as Parameters<typeof readStudent>[1][number]];
-  const answers = { ...progress.answers, ...progress.firstAnswers };
-  const answered = Object.fromEntries(Object.keys(answers).map((question, order) => [question, order]));
-  const file = writeProgress('Ada', new Date(0), lessons, () => readReport({ answers, answered }));
-  return readStudent(file, lessons).results[lesson.id]?.answers ?? {};
+  return [stored(0), stored(1), stored(2)] as const;
 }
 
-law('merging again, or with itself, changes nothing', (a, b, c) => {
-  expect(merge(a, a)).toEqual(a);
-  expect(merge(merge(a, b), b)).toEqual(merge(a, b));
-  const all = merge(merge(a, b), c);
-  expect(merge(all, b)).toEqual(all);
+const forAll = (check: (events: History) => void) => fc.assert(fc.property(history, check), { numRuns: 300 });
+
+test('the merge is commutative, associative and idempotent', () =>
+  forAll((events) => {
+    const [a, b, c] = play(events);
+    expect(mergeLesson(a, b)).toEqual(mergeLesson(b, a));
+    expect(mergeLesson(mergeLesson(a, b), c)).toEqual(mergeLesson(a, mergeLesson(b, c)));
+    expect(mergeLesson(a, a)).toEqual(a);
+    expect(transferred(a)).toEqual(a);
+  }));
+
+test('merging progress files gives what the learner would hand in after merging backups', () =>
+  forAll((events) => {
+    const [a, b] = play(events);
+    const fileOf = (progress: LessonProgress) =>
+      readReport(JSON.parse(JSON.stringify(reportOf(recordOfWork(progress)))));
+    expect(reportOf(mergeWork(fileOf(a), fileOf(b)))).toEqual(reportOf(recordOfWork(mergeLesson(a, b))));
+  }));
+
+test('no action or merge lowers a grade, and none on one computer changes a first answer', () =>
+  forAll((events) => {
+    play(events, (earlier, later, isLocal) => {
+      const [before, after] = [reportOf(recordOfWork(earlier)), reportOf(recordOfWork(later))];
+      const unaided = ({ passed, helped }: typeof before) => passed.filter((task) => !helped.includes(task));
+      const grade = (work: typeof before) => work.passed.length / requiredTasks(lesson, work).length;
+      expect(after.passed).toEqual(expect.arrayContaining(before.passed));
+      expect(unaided(after)).toEqual(expect.arrayContaining(unaided(before)));
+      expect(grade(after)).toBeGreaterThanOrEqual(grade(before));
+      if (isLocal) expect(after.answers).toMatchObject(before.answers);
+    });
+  }));
+
+test('practising again does not lengthen the time that a lesson took', () => {
+  const records = memoryRecords();
+  const first = new LessonRecord('lab', records.hostIn('one'));
+  first.enter();
+  first.pass(['a']);
+  const second = new LessonRecord('lab', records.hostIn('two'));
+  second.beginAttempt(noProgress);
+  second.enter();
+  second.pass(['a']);
+  const { began, ended } = first.progress;
+  expect(recordOfWork(records.progress.get('lab'))).toMatchObject({ began, ended });
+  expect(second.progress.lastPass).toBeGreaterThan(second.progress.began);
 });
 
-law('no pass is removed, invented or turned into "Show me", and each keeps its submitted text', (a, b) => {
-  const merged = merge(a, b);
-  expect(new Set(merged.passed)).toEqual(new Set([...a.passed, ...b.passed]));
-  for (const task of merged.passed) {
-    const { helped, submitted } = a.passed.includes(task) ? a : b;
-    expect(merged.helped.includes(task)).toBe(helped.includes(task));
-    // Format 1 has no texts.
-    if (task in submitted) expect(merged.submitted[task]).toBe(submitted[task]);
-  }
-});
-
-law('a finished lesson stays finished', (a, b) => {
-  if (isFinished(a) || isFinished(b)) expect(isFinished(merge(a, b))).toBe(true);
-});
-
-law("the teacher sees the learner's own first answers, and predictions stay", (a, b) => {
-  const merged = merge(a, b);
-  expect(reportedAnswers(merged)).toEqual({ ...reportedAnswers(b), ...reportedAnswers(a) });
-  for (const key of questions) {
-    const prediction = (progress: Progress) => shownAnswer(progress, key, { kind: 'predict', choices });
-    expect(prediction(merged)).toEqual(prediction(a) ?? prediction(b));
-  }
-});
-
-law('no answer is lost, and a quiz is right if it is right in either record', (a, b) => {
-  expect(answerSet(merge(a, b))).toEqual(new Set([...answerSet(a), ...answerSet(b)]));
-  for (const key of questions) {
-    const isRight = (progress: Progress) =>
-      isCorrect(choices, shownAnswer(progress, key, { kind: 'quiz', choices }) ?? []);
-    expect(isRight(merge(a, b))).toBe(isRight(a) || isRight(b));
-  }
-});
-
-law('order and grouping do not matter to passes, answers and required tasks', (a, b, c) => {
-  const outcome = (progress: Progress) => [
-    new Set(progress.passed),
-    answerSet(progress),
-    requiredTasks(lesson, progress),
-  ];
-  expect(outcome(merge(a, b))).toEqual(outcome(merge(b, a)));
-  expect(outcome(merge(merge(a, b), c))).toEqual(outcome(merge(a, merge(b, c))));
-});
-
-test('a correction becomes the latest answer', () => {
-  const home = readProgress({ answers: { q: 1 } });
-  const lab = act(home, (record) => record.answer('q', 0));
-  expect(merge(home, lab)).toMatchObject({ answers: { q: 0 }, firstAnswers: { q: 1 } });
+test.each(['in another sandbox', 'after a reset'])('a solution that was only read counts %s', (where) => {
+  const records = memoryRecords();
+  const helped = () => recordOfWork(records.progress.get('lab')).helped;
+  new LessonRecord('lab', records.hostIn('one')).markShown(['a']);
+  const second = new LessonRecord('lab', records.hostIn('two'));
+  if (where === 'after a reset') second.beginAttempt(noProgress);
+  second.pass(['a', 'b']);
+  expect(helped()).toEqual(['a']);
+  const third = new LessonRecord('lab', records.hostIn('three'));
+  third.beginAttempt(noProgress);
+  third.pass(['a']);
+  expect(helped()).toEqual([]);
 });

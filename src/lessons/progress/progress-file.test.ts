@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { noWork, readReport } from '../../cluster/storage/learner/work.ts';
+import { noWork } from '../../cluster/learner/work.ts';
+import { readReport } from '../../cluster/learner/work-report.ts';
 import { version } from '../../lib/version.ts';
 import type { LessonSummary } from '../render/view.ts';
 import { classList, classOf, warningsOf } from './class-list.ts';

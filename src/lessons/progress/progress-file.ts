@@ -1,7 +1,9 @@
 // Writes and reads the progress files that students hand in. They are untrusted: only well-typed values are read.
 
-import { sourceTag } from '../../cluster/storage/learner/imported-id.ts';
-import { fieldsOf, readReport, reportOf, type Work, type WorkReport } from '../../cluster/storage/learner/work.ts';
+import { fieldsOf } from '../../cluster/learner/fields.ts';
+import { sourceTag } from '../../cluster/learner/imported-id.ts';
+import type { Work } from '../../cluster/learner/work.ts';
+import { readReport, reportOf, type WorkReport } from '../../cluster/learner/work-report.ts';
 import { decodeUnicode } from '../../lib/encoding/unicode.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { printable } from '../assignment-grading/outcome.ts';

@@ -1,133 +1,176 @@
-// Stores the learner's progress in a lesson, and the lesson's state in the current sandbox.
+// The attempt at a lesson that a sandbox holds: the learner's progress in it, and the lesson's state in that sandbox.
 //
-// Invariant: each change is applied to what is stored at that moment, so a tab never undoes another tab's progress.
+// Invariant: progress is only ever merged into what is stored, so a tab never undoes another tab's.
 
-import { combineProgress } from '../../cluster/storage/learner/combine-progress.ts';
+import { type LessonState, lessonStateKey, readLessonState } from '../../cluster/learner/lesson-state.ts';
 import {
-  type Answer,
-  type Attempt,
-  isLegacyProgress,
-  type LessonState,
-  lessonStateKey,
+  after,
+  attemptOf,
+  type Bookmark,
+  type LessonProgress,
+  lessonKey,
+  mergeProgress,
+  notStarted,
   type Progress,
-  readLessonState,
-  readProgress,
-} from '../../cluster/storage/learner/progress-record.ts';
-import { firstId } from '../../cluster/storage/names.ts';
-import { progressKey } from '../render/view.ts';
+  recordOfWork,
+} from '../../cluster/learner/progress.ts';
+import type { Answer } from '../../cluster/learner/work.ts';
 import { storageId } from './former-ids.ts';
 
+/** Names a lesson in storage. `source` is set for an imported one. */
+export const progressKey = (id: string, source?: string): string => lessonKey(storageId(id), source);
+
 export interface RecordHost {
-  /** The ID of the current sandbox. Defaults to the first. */
-  sandbox?: string;
+  /** The sandbox's ID. */
+  sandbox: string;
   /** Where the lesson was imported from. */
   source?: string | undefined;
   /** The sandbox is a fork or other copy. It becomes the lesson's only when a task passes there. */
   isCopy?: boolean;
-  recall(key: string): unknown;
-  keep(key: string, value: unknown): void;
+  /** Read and write the sandbox's settings. */
+  recall(name: string): unknown;
+  keep(name: string, value: unknown): void;
+  /** The learner's progress, by `progressKey`. `add` merges. */
+  progress: { get(lesson: string): LessonProgress; add(lesson: string, progress: LessonProgress): void };
+  /** Real time, in ms since the epoch. */
+  now(): number;
 }
 
+const union = (a: readonly string[], b: readonly string[]) => [...new Set([...a, ...b])];
+
 export class LessonRecord {
-  /** The progress when the lesson was opened, plus this tab's changes. */
+  /** The attempt when the lesson was opened, plus this tab's changes. */
   progress: Progress;
   state: LessonState;
-  readonly #id: string;
   readonly #host: RecordHost;
-  readonly #sandbox: string;
   readonly #key: string;
-  readonly #stateKey: string;
+  /** The attempt's ID. */
+  #attempt: string;
 
   constructor(id: string, host: RecordHost) {
-    this.#id = id;
     this.#host = host;
-    this.#sandbox = host.sandbox ?? firstId;
     this.#key = progressKey(id, host.source);
-    this.#stateKey = lessonStateKey(storageId(id), host.source);
-    const stored = host.recall(this.#key);
-    this.progress = readProgress(stored);
-    // an old record remains if storage was too full to upgrade it
-    const holdsState = isLegacyProgress(stored) && this.#sandbox === firstId;
-    this.state = readLessonState(holdsState ? stored : host.recall(this.#stateKey));
+    this.state = readLessonState(host.recall(lessonStateKey(this.#key)));
+    const { attempts, current } = this.#stored;
+    // A new sandbox, or one from another learner's file, continues the current attempt.
+    const { attempt = current.value } = this.state;
+    this.#attempt = Object.hasOwn(attempts, attempt) ? attempt : current.value;
+    this.progress = attemptOf(this.#stored, this.#attempt);
   }
 
-  /** The lesson's objects are in this sandbox, under their current names. */
-  get isSetUp(): boolean {
-    const { started, cleared, format } = this.state;
-    const hasFormerNames = format === 1 && storageId(this.#id) !== this.#id;
-    return started && !cleared && !hasFormerNames;
+  get #stored(): LessonProgress {
+    return this.#host.progress.get(this.#key);
   }
 
-  /** The attempt in this sandbox, if the lesson has since gone on in another one. */
-  get earlierAttempt(): Attempt | undefined {
-    const isCurrent = readProgress(this.#host.recall(this.#key)).sandbox === this.#sandbox;
-    return isCurrent ? undefined : readLessonState(this.#host.recall(this.#stateKey)).attempt;
+  /** Whether the lesson has since gone on with another attempt. */
+  get isReplaced(): boolean {
+    return this.#stored.current.value !== this.#attempt;
+  }
+
+  /** The sandbox in which the current attempt was last taken, or ''. */
+  get lastSandbox(): string {
+    return attemptOf(this.#stored).bookmark.value.sandbox;
   }
 
   /** The passed tasks whose results this sandbox lacks. */
   get missing(): string[] {
-    return this.progress.passed.filter((task) => !this.isSetUp || !this.state.passed.includes(task));
+    return this.progress.passed.filter((task) => !this.state.started || !this.state.passed.includes(task));
   }
 
-  /** `change` returns the fields to replace. */
-  update(change: (progress: Progress) => Partial<Progress>): void {
-    const apply = (progress: Progress) => ({ ...progress, ...change(progress) });
-    const stored = readProgress(this.#host.recall(this.#key));
-    // A later start time means that another tab reset the lesson. Otherwise this also repeats any failed write.
-    const latest = stored.began > this.progress.began ? stored : combineProgress(stored, this.progress);
-    this.progress = apply(this.progress);
-    // If another tab has replaced this attempt, what passes here belongs to it and not to the new one.
-    const attempt = this.earlierAttempt;
-    if (attempt) {
-      this.#host.keep(this.#stateKey, { ...this.state, attempt: { ...attempt, progress: this.progress } });
-      return;
-    }
-    this.#host.keep(this.#stateKey, { ...this.state, attempt: undefined });
-    this.#host.keep(this.#key, apply(latest));
+  #add(change: Partial<Progress>): void {
+    this.progress = mergeProgress(this.progress, { ...this.progress, ...change });
+    this.#host.progress.add(this.#key, { ...notStarted, attempts: { [this.#attempt]: this.progress } });
+    this.setState({});
+  }
+
+  /** Moves the stored bookmark, which another tab may have set. */
+  #moveBookmark(change: Partial<Bookmark>): void {
+    const { bookmark, passed } = mergeProgress(this.progress, attemptOf(this.#stored, this.#attempt));
+    const passes = Math.max(bookmark.value.passes, passed.length);
+    this.#add({ bookmark: after(bookmark, { ...bookmark.value, passes, ...change }, this.#host.now()) });
   }
 
   setState(change: Partial<LessonState>): void {
-    this.state = { ...this.state, ...change };
-    // An update without changes stores the new state.
-    this.update(() => ({}));
+    this.state = { ...this.state, attempt: this.#attempt, ...change };
+    this.#host.keep(lessonStateKey(this.#key), this.state);
   }
 
   /** Records that the learner takes the lesson in this sandbox. Its start time moves until a task has passed. */
-  enter(now: number): void {
-    this.update(({ started, passed, began, sandbox }) => ({
-      started: true,
-      began: started && passed.length > 0 ? began : Math.max(began, now),
-      sandbox: this.#host.isCopy ? sandbox : this.#sandbox,
-    }));
+  enter(): void {
+    this.#add({ started: true, ...(this.progress.passed.length === 0 && { began: Math.floor(this.#host.now()) }) });
+    if (!this.#host.isCopy) this.#moveBookmark({ sandbox: this.#host.sandbox });
+  }
+
+  /** Makes this the attempt that opens, and this sandbox the place where it does. */
+  makeCurrent(): void {
+    this.#moveBookmark({ sandbox: this.#host.sandbox });
+    const current = after(this.#stored.current, this.#attempt, this.#host.now());
+    this.#host.progress.add(this.#key, { attempts: {}, current });
+  }
+
+  /** Begins another attempt in this sandbox, from `progress`. The earlier ones stay in the learner's record. */
+  beginAttempt(progress: Progress): void {
+    this.#attempt = String(after(this.#stored.current, '', this.#host.now()).time);
+    this.progress = progress;
+    this.makeCurrent();
+  }
+
+  /** `step`: its index in stored progress. */
+  goTo(step: number): void {
+    this.#moveBookmark({ step });
   }
 
   /** Records that the learner has seen the solution of these tasks. */
   markShown(tasks: readonly string[]): void {
     const open = tasks.filter((task) => !this.progress.passed.includes(task));
-    this.setState({ shown: [...new Set([...this.state.shown, ...open])] });
+    // The sandbox records it too, for a file that is opened in another browser.
+    this.state = { ...this.state, shown: union(this.state.shown, open) };
+    this.#add({ shown: open });
   }
 
-  pass(tasks: readonly string[], now: number, revision = 1): void {
-    const added = (passed: string[]) => [...new Set([...passed, ...tasks])];
-    this.state = { ...this.state, passed: added(this.state.passed) };
-    const shown = tasks.filter((task) => this.state.shown.includes(task));
-    this.update(({ passed, helped }) => ({
-      ...(passed.length === 0 && { revision }),
+  #wasShown(task: string, work: Progress): boolean {
+    const inThisAttempt = [this.state, attemptOf(this.#stored, this.#attempt)].some(({ shown }) =>
+      shown.includes(task),
+    );
+    // Reading a solution and then pressing Reset does not make its first pass unaided.
+    const isFirstPass = work.shown.includes(task) && !work.passed.includes(task);
+    // The copies that earlier releases made did not record what was shown.
+    const isInOldCopy = this.state.passed.includes(task) && work.helped.includes(task);
+    return inThisAttempt || isFirstPass || isInOldCopy;
+  }
+
+  pass(tasks: readonly string[], revision = 1): void {
+    const work = recordOfWork(this.#stored);
+    const { passed, helped } = this.progress;
+    const shown = tasks.filter((task) => this.#wasShown(task, work));
+    const now = Math.floor(this.#host.now());
+    this.state = { ...this.state, passed: union(this.state.passed, tasks) };
+    this.#add({
       started: true,
-      passed: added(passed),
-      helped: [...new Set([...helped, ...shown])],
-      ended: now,
-      sandbox: this.#sandbox,
-    }));
+      passed: union(passed, tasks),
+      helped: union(helped, shown),
+      lastPass: now,
+      ...(passed.length === 0 && { revision }),
+      // Practising again does not lengthen the time that the lesson took.
+      ...(tasks.some((task) => !work.passed.includes(task)) && { ended: now }),
+    });
+    this.#moveBookmark({ sandbox: this.#host.sandbox });
   }
 
   answer(question: string, answer: Answer): void {
-    this.update(({ answers, firstAnswers }) => {
-      const first = firstAnswers[question] ?? answers[question];
-      return {
-        answers: { ...answers, [question]: answer },
-        firstAnswers: first === undefined ? firstAnswers : { ...firstAnswers, [question]: first },
-      };
+    // It follows the answers of all attempts, so that a clock that was set back cannot make it the first.
+    const latest = recordOfWork(this.#stored).answers[question]?.at(-1);
+    this.#add({
+      answers: { [question]: [after(latest, Array.isArray(answer) ? [...answer] : answer, this.#host.now())] },
     });
+  }
+
+  /** The text of a task's answer field. */
+  submit(task: string, text: string): void {
+    this.#add({ submitted: { [task]: after(this.progress.submitted[task], text, this.#host.now()) } });
+  }
+
+  countTries(tasks: readonly string[]): void {
+    this.#add({ tries: Object.fromEntries(tasks.map((task) => [task, (this.progress.tries[task] ?? 0) + 1])) });
   }
 }

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { oldAttempt, oldProgress } from '../../cluster/storage/testing/old-progress.ts';
 import { readFolder } from '../format/folder.ts';
-import { readProgress, viewLesson } from '../render/view.ts';
+import { viewLesson } from '../render/view.ts';
+import { memoryRecords } from '../testing/record-host.ts';
 import { LessonRecord } from './record.ts';
 import { addedTasks, requiredTasks } from './revisions.ts';
 
@@ -21,7 +23,7 @@ ${quiz('two')}
 - [ ] \`b\` B ${added(2)}
 `;
 const lesson = readFolder('own', new Map([['lesson.md', text]]));
-const open = (stored: object) => viewLesson(lesson, readProgress(stored), { block: String, inline: String });
+const open = (stored: object) => viewLesson(lesson, oldAttempt(stored), { block: String, inline: String });
 
 test('steps and answers keep their meaning through two revisions', () => {
   expect([0, 1, 2].map((step) => lesson.steps[open({ step, passed: ['a'] }).step]?.title)).toEqual([
@@ -39,12 +41,19 @@ test('steps and answers keep their meaning through two revisions', () => {
 
 test('a task is required unless it was added after the first one passed', () => {
   const required = (stored: object) =>
-    requiredTasks({ tasks: [['c'], ['a', 'b']], added: addedTasks(lesson.steps) }, readProgress(stored)).join('');
+    requiredTasks({ tasks: [['c'], ['a', 'b']], added: addedTasks(lesson.steps) }, oldAttempt(stored)).join('');
   const after = (stored: object) => {
-    const record = new LessonRecord('own', { recall: () => stored, keep: () => {} });
-    record.pass(['b'], 1, 3);
+    const { progress, hostIn } = memoryRecords();
+    progress.add('own', oldProgress(stored));
+    const record = new LessonRecord('own', hostIn());
+    record.pass(['b'], 3);
     return required(record.progress);
   };
-  expect([required({}), required({ passed: ['a'], revision: 2 })]).toEqual(['cab', 'ab']);
-  expect([after({ format: 3, passed: ['a'] }), after({ format: 3 })]).toEqual(['a', 'cab']);
+  expect([required({}), required({ passed: ['a'], revision: 2 }), required({ passed: ['a'] })]).toEqual([
+    'cab',
+    'ab',
+    'a',
+  ]);
+  // An optional task counts once it has passed, and makes no other one required.
+  expect([after({ format: 3, passed: ['a'] }), after({ format: 3 })]).toEqual(['ab', 'cab']);
 });

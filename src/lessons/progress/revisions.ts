@@ -1,7 +1,8 @@
 // Keeps the meaning of stored progress when a lesson is extended. A step, question or task that is marked
 // `<!-- added in revision N -->` takes no number from older ones, and is optional for learners who began before N.
 
-import type { Progress } from '../../cluster/storage/learner/progress-record.ts';
+import type { Progress } from '../../cluster/learner/progress.ts';
+import { type Answer, byTime, type Work } from '../../cluster/learner/work.ts';
 import type { Question, Step } from '../format/step-text.ts';
 
 /** The revision of each task that is not in the first one. */
@@ -19,13 +20,13 @@ export function addedTasks(steps: readonly Step[]): AddedTasks {
 export const optionalTasks = (added: AddedTasks, { passed, revision }: Pick<Progress, 'passed' | 'revision'>) =>
   Object.entries(added).flatMap(([id, since]) => (passed.length > 0 && since > revision ? [id] : []));
 
-/** The tasks that complete the lesson for this learner. */
+/** The tasks that complete the lesson for this learner. An optional one counts once it has passed. */
 export function requiredTasks(
   { tasks, added = {} }: { tasks: readonly (readonly string[])[]; added?: AddedTasks },
   progress: Pick<Progress, 'passed' | 'revision'>,
 ): string[] {
   const optional = optionalTasks(added, progress);
-  return tasks.flat().filter((id) => !optional.includes(id));
+  return tasks.flat().filter((id) => !optional.includes(id) || progress.passed.includes(id));
 }
 
 /** Each step's index in stored progress: steps are numbered in the order in which they were added. */
@@ -64,11 +65,15 @@ export function questionKeys(steps: readonly Step[]): Map<Question, QuestionKey>
   return keys;
 }
 
-/** The keys in `answers` that refer to a question, oldest first. A merge adds keys after the learner's own. */
+/** The keys in `answers` that refer to a question. */
 export function answerKeys(answers: object, { id, isOnly }: QuestionKey): string[] {
   const stepPrefix = id.replace(/\d+$/, '');
   return Object.keys(answers).filter((key) => (isOnly ? key.startsWith(stepPrefix) : key === id));
 }
 
-export const storedAnswer = <T>(answers: Readonly<Record<string, T>>, key: QuestionKey): T | undefined =>
-  answers[key.id] ?? answers[answerKeys(answers, key)[0] ?? key.id];
+/** Every answer to a question, beginning with the first. */
+export const answersTo = ({ answers }: Pick<Work, 'answers'>, key: QuestionKey): Answer[] =>
+  answerKeys(answers, key)
+    .flatMap((each) => answers[each] ?? [])
+    .sort(byTime)
+    .map(({ value }) => value);

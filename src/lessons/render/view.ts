@@ -1,11 +1,12 @@
 // A lesson as the page shows it. All HTML here is sanitised (markdown.ts).
 
-import { type Answer, lessonKey, type Progress } from '../../cluster/storage/learner/progress-record.ts';
+import type { Progress } from '../../cluster/learner/progress.ts';
+import type { Answer } from '../../cluster/learner/work.ts';
 import type { TextLanguage } from '../courses/language.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
 import { shownAnswer } from '../progress/answers.ts';
-import { currentPart, storageId } from '../progress/former-ids.ts';
+import { currentPart } from '../progress/former-ids.ts';
 import {
   type AddedTasks,
   addedTasks,
@@ -16,7 +17,7 @@ import {
 } from '../progress/revisions.ts';
 import { type StepLink, stepLinks } from './step-links.ts';
 
-export { type Answer, type Progress, readProgress } from '../../cluster/storage/learner/progress-record.ts';
+export type { Answer, Progress };
 
 export interface LessonSummary {
   id: string;
@@ -146,9 +147,6 @@ export interface Renderer {
   inline(text: string, lesson: Lesson): string;
 }
 
-/** The storage key of a lesson's progress. */
-export const progressKey = (id: string, source?: string): string => `lesson/${lessonKey(storageId(id), source)}`;
-
 export function viewLesson(lesson: Lesson, progress: Progress, renderer: Renderer): LessonView {
   const render = {
     block: (text: string) => renderer.block(text, lesson),
@@ -156,7 +154,8 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
   };
   const intro: BlockView[] = lesson.intro ? [{ html: render.block(lesson.intro) }] : [];
   // A stored step of 0 is also the default. A new learner starts at the top, even if a step was inserted there later.
-  const isUntouched = progress.step === 0 && progress.passed.length === 0;
+  const { step } = progress.bookmark.value;
+  const isUntouched = step === 0 && progress.passed.length === 0;
   const keys = questionKeys(lesson.steps);
   const optional = optionalTasks(addedTasks(lesson.steps), progress);
   return {
@@ -165,7 +164,7 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
     language: lesson.language,
     state: 'loading',
     error: '',
-    step: isUntouched ? 0 : storedIndexes(lesson.steps).indexOf(Math.min(progress.step, lesson.steps.length - 1)),
+    step: isUntouched ? 0 : storedIndexes(lesson.steps).indexOf(Math.min(step, lesson.steps.length - 1)),
     links: stepLinks(lesson),
     goals: lesson.goals.map(render.inline),
     took: 0,
@@ -203,7 +202,7 @@ export function viewLesson(lesson: Lesson, progress: Progress, renderer: Rendere
         title: render.inline(task.title) + (optional.includes(task.id) ? ' (Optional: added after you began.)' : ''),
         state: progress.passed.includes(task.id) ? 'passed' : 'open',
         ...(task.answerLabel !== undefined && {
-          field: { label: task.answerLabel, value: progress.submitted[task.id] ?? '', checking: false },
+          field: { label: task.answerLabel, value: progress.submitted[task.id]?.value ?? '', checking: false },
         }),
         ...(lesson.killercoda && task.conditions.length === 0 && { hasScript: true }),
         hint: '',

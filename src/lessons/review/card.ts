@@ -1,8 +1,9 @@
 // What a review shows of a missed question or task, outside its lesson.
 
+import { noProgress } from '../../cluster/learner/progress.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { renderInline, renderMarkdown } from '../render/markdown.ts';
-import { type ListedAction, type QuestionView, readProgress, viewLesson } from '../render/view.ts';
+import { type ListedAction, type QuestionView, viewLesson } from '../render/view.ts';
 import { listActions } from '../runner/listing.ts';
 import { solutionOfTask } from '../runner/solve.ts';
 import type { Miss } from './schedule.ts';
@@ -52,7 +53,7 @@ function solutionCard(lesson: Lesson, step: number, id: string): ListedAction[] 
 
 /** Requires a DOM. */
 export function cardOf(lesson: Lesson, { kind, id, step }: Miss): Card {
-  const { steps, isPractice } = viewLesson(lesson, readProgress(undefined), readOnlyRenderer);
+  const { steps, isPractice } = viewLesson(lesson, noProgress, readOnlyRenderer);
   const { title: stepTitle, blocks, tasks } = steps[step]!;
   const textOf = (some: typeof blocks = []) => some.map((block) => ('html' in block ? block.html : '')).join('');
   const contextOf = (some: typeof blocks) => textOf(some) || textOf(steps[step - 1]?.blocks);

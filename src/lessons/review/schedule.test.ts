@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ReviewResults } from '../../cluster/storage/learner/review.ts';
-import { type LessonSummary, readProgress } from '../render/view.ts';
+import type { ReviewResults } from '../../cluster/learner/reviews.ts';
+import { oldAttempt } from '../../cluster/storage/testing/old-progress.ts';
+import type { LessonSummary } from '../render/view.ts';
 import { nextResult, reviewItems, selectReview } from './schedule.ts';
 
 const choices = [{ right: true }, { right: false }];
@@ -16,7 +17,7 @@ const lesson = {
 const march = (day: number, hour = 0) => new Date(2030, 2, day, hour).getTime();
 const now = march(1, 15);
 const itemsOf = (progress: object, results: ReviewResults = {}, time = now, of = lesson) =>
-  reviewItems(of, readProgress({ passed: ['a', 'b', 'c'], began: now, ...progress }), results, time);
+  reviewItems(of, oldAttempt({ passed: ['a', 'b', 'c'], began: now, ...progress }), results, time);
 const missed = { answers: { '1.0': 1 } };
 
 test.each([

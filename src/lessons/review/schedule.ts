@@ -1,11 +1,10 @@
 // Finds the questions and tasks that the learner missed in a lesson, and schedules their reviews.
 //
-// Invariant: items are derived from progress and never change it. A reset or removed lesson therefore has none.
+// Invariant: items are derived from the record of work and never change it. A removed lesson therefore has none.
 
-import { allAnswers } from '../../cluster/storage/learner/combine-progress.ts';
-import type { ReviewResult, ReviewResults } from '../../cluster/storage/learner/review.ts';
+import type { ReviewResult, ReviewResults } from '../../cluster/learner/reviews.ts';
 import { isCorrect } from '../progress/answers.ts';
-import { answerKeys, requiredTasks } from '../progress/revisions.ts';
+import { answersTo, requiredTasks } from '../progress/revisions.ts';
 import type { LessonSummary, Progress } from '../render/view.ts';
 
 export interface Miss {
@@ -34,7 +33,7 @@ function missedQuestions(lesson: LessonSummary, progress: Progress, open: readon
   const misses: Miss[] = [];
   for (const question of lesson.questions ?? []) {
     const { id, kind, step, choices } = question;
-    const [first] = answerKeys(progress.answers, question).flatMap((key) => allAnswers(progress, key));
+    const [first] = answersTo(progress, question);
     // the review would give away what the step's tasks are about to show
     const isUntested = kind === 'predict' && lesson.tasks[step]?.some((task) => open.includes(task));
     if (first === undefined || isUntested) continue;

@@ -69,8 +69,8 @@ export class Attempts {
   /** The tasks whose message has changed, or else the first open one. None if a task has passed or the step was left. */
   #missedTasks(): TaskView[] {
     const open = this.#openTasks();
-    const hasProgressed = [...(this.#before?.keys() ?? [])].some((id) => !open.some((task) => task.id === id));
-    if (hasProgressed) return [];
+    const areSameTasks = open.length === this.#before?.size && open.every(({ id }) => this.#before?.has(id));
+    if (!areSameTasks) return [];
     const changed = open.filter(({ id, hint, field }) => !field && hint !== this.#before?.get(id));
     // while an answer is due, commands serve to find it
     return changed.length > 0 ? changed : open.slice(0, 1).filter(({ field }) => !field);

@@ -1,8 +1,8 @@
 // The sandbox that a lesson needs, and what the reader must agree to before it is created.
 
 import type { ClusterConfig } from '../../cluster/config/config.ts';
-import { baseId } from '../../cluster/storage/learner/imported-id.ts';
-import { courseClusterMark } from '../../cluster/storage/sandboxes/kinds.ts';
+import { baseId } from '../../cluster/learner/imported-id.ts';
+import { courseClusterMark } from '../../cluster/sandbox/kinds.ts';
 import { digestOf } from '../../image-store/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';

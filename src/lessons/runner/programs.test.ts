@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { readFolder } from '../format/folder.ts';
 import { applySolution } from '../testing/apply-solution.ts';
+import { memoryRecords } from '../testing/record-host.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
 const files = new Map([
@@ -14,7 +15,7 @@ const files = new Map([
   ['solution/steps.txt', 'run done.ts\nstop program\n'],
 ]);
 
-function setUp(id: string, stored: Record<string, unknown> = {}) {
+function setUp(id: string, records = memoryRecords()) {
   const programs = { run: vi.fn(), stop: vi.fn() };
   const put = vi.fn();
   const trace = { subscribe: () => () => {}, events: () => [] };
@@ -24,9 +25,8 @@ function setUp(id: string, stored: Record<string, unknown> = {}) {
     conductor: { state: { waiting: [] } },
     clock: { now: () => 0 },
   } as unknown as Cluster;
-  const recall = (key: string) => stored[key];
   const later = () => () => {};
-  const host = { cluster, put, later, recall, keep: () => {}, now: () => 0 } as unknown as RunHost;
+  const host = { ...records.hostIn(), cluster, put, later } as unknown as RunHost;
   const same = (words: string) => words;
   const run = new LessonRun({ lesson: readFolder(id, files), checks: {} }, host, { block: same, inline: same });
   return { run, programs, put, cluster };
@@ -48,10 +48,10 @@ test("a bundled lesson's script replaces, runs and stops its program", async () 
 });
 
 test("a replay of passed tasks runs the solution, and keeps the learner's text", async () => {
-  const { run, programs, put } = setUp('code', {
-    'lesson/code': { format: 4, started: true, passed: ['ran'] },
-    'lesson-state/code': { started: true, format: 2, passed: [] },
-  });
+  const records = memoryRecords();
+  records.begin('code', { passed: ['ran'] });
+  records.hostIn().keep('lesson-state/code', { started: true, passed: [] });
+  const { run, programs, put } = setUp('code', records);
   await run.begin();
   run.close();
   expect(run.view.error).toBe('');

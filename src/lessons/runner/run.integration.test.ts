@@ -1,10 +1,14 @@
 // A lesson as the page runs it, on a simulated cluster: answer fields, "Show me", replays and interrupted starts.
 
 import { expect, test } from 'vitest';
+import { attemptOf } from '../../cluster/learner/progress.ts';
+import { oldProgress } from '../../cluster/storage/testing/old-progress.ts';
 import { checksOf } from '../checks/evaluate.ts';
 import { readFolder } from '../format/folder.ts';
 import { loadLesson } from '../library.ts';
+import type { RecordHost } from '../progress/record.ts';
 import { applySolution } from '../testing/apply-solution.ts';
+import { memoryRecords } from '../testing/record-host.ts';
 import { onSimulatedCluster } from '../testing/simulated.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
@@ -45,7 +49,7 @@ const own = { lesson, checks: checksOf(lesson) };
 const plain = { block: (markdown: string) => markdown, inline: (markdown: string) => markdown };
 
 interface Page {
-  storage: Map<string, unknown>;
+  storage: RecordHost;
   /** The files that the lesson has written. */
   files: Map<string, string>;
   open(loaded: typeof own): Promise<LessonRun>;
@@ -55,13 +59,12 @@ interface Page {
 
 const inPage = (work: (page: Page) => Promise<void>) =>
   onSimulatedCluster(5, (cluster, commands, wait) => {
-    const storage = new Map<string, unknown>();
+    const storage = memoryRecords().hostIn();
     const files = new Map<string, string>();
     const host: RunHost = {
+      ...storage,
       cluster,
       commands,
-      recall: (key) => storage.get(key),
-      keep: (key, value) => void storage.set(key, value),
       put: ({ name, text }) => void files.set(name, text),
       now: () => cluster.simulation.now(),
       later: (milliseconds, callback) => cluster.simulation.after(milliseconds, callback),
@@ -131,7 +134,7 @@ test.each([0, 1, 2])('a start that was interrupted in part %i continues there', 
     for (const command of commands.slice(0, interrupted + 1)) await sh(command);
     // the learner has already changed what an earlier part created
     await sh('kubectl delete configmap first');
-    storage.set('lesson-state/~ips/', { startPart: interrupted });
+    storage.keep('lesson-state/~ips/', { startPart: interrupted });
     const run = await open({
       ...own,
       lesson: { ...lesson, start: [{ name: 'steps.txt', text: commands.join('\n') }] },
@@ -144,7 +147,10 @@ test.each([0, 1, 2])('a start that was interrupted in part %i continues there', 
 
 test('a completed lesson gets its start state in a new cluster, and its solution is not replayed', () =>
   inPage(async ({ open, sh, storage }) => {
-    storage.set('lesson/~ips/', { format: 4, started: true, passed: ['pod', 'ip', 'node', 'phase'], sandbox: 'gone' });
+    storage.progress.add(
+      '~ips/',
+      oldProgress({ format: 4, started: true, passed: ['pod', 'ip', 'node', 'phase'], sandbox: 'gone' }),
+    );
     const start = [{ name: 'steps.txt', text: 'kubectl create configmap given' }];
     const run = await open({ ...own, lesson: { ...lesson, start } });
     expect(run.view).toMatchObject({ state: 'done', passedElsewhere: 'all' });
@@ -155,11 +161,15 @@ test('a lesson left half finished in progress format 1 can be completed', () =>
   inPage(async ({ open, storage }) => {
     const loaded = await loadLesson('04-a-place-to-run');
     const passed = loaded.lesson.steps.slice(0, 2).flatMap(({ tasks }) => tasks.map(({ id }) => id));
-    storage.set('lesson/04-a-place-to-run', { started: true, step: 2, passed, began: 5 });
+    storage.progress.add('04-a-place-to-run', oldProgress({ started: true, step: 2, passed, began: 5 }));
 
     const run = await open(loaded);
     expect(run.view).toMatchObject({ state: 'running', step: 2 });
-    expect(storage.get('lesson/04-a-place-to-run')).toMatchObject({ format: 4, passed, helped: [], began: 5 });
+    expect(attemptOf(storage.progress.get('04-a-place-to-run'))).toMatchObject({
+      passed: passed.toSorted(),
+      helped: [],
+      began: 5,
+    });
     run.goTo(loaded.lesson.steps.length - 1);
     await applySolution(run);
     expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
@@ -170,9 +180,12 @@ test('a lesson that was half finished in another sandbox can be completed', () =
     const loaded = await loadLesson('cluster-architecture');
     // the replay writes right after it restarts an etcd member
     const passed = loaded.lesson.steps.slice(0, 5).flatMap(({ tasks }) => tasks.map(({ id }) => id));
-    storage.set('lesson/cluster-architecture', { format: 3, started: true, passed, sandbox: 'other' });
+    storage.progress.add('cluster-architecture', oldProgress({ format: 3, started: true, passed, sandbox: 'other' }));
     const run = await open(loaded);
-    expect(storage.get('lesson-state/cluster-architecture')).toMatchObject({ started: true, passed });
+    expect(storage.recall('lesson-state/cluster-architecture')).toMatchObject({
+      started: true,
+      passed: passed.toSorted(),
+    });
     run.goTo(loaded.lesson.steps.length - 1);
     await applySolution(run);
     expect(run.view).toMatchObject({ state: 'done', solution: { stage: 'applied' } });
@@ -181,7 +194,7 @@ test('a lesson that was half finished in another sandbox can be completed', () =
 test('Show me restarts what it killed, even if the task to restart it has passed', () =>
   inPage(async ({ open, sh, storage }) => {
     const passed = ['version', 'pod-running', 'started-by', 'api-restarted', 'etcd-restarted', 'scheduled'];
-    storage.set('lesson/cluster-architecture', { started: true, step: 3, passed });
+    storage.progress.add('cluster-architecture', oldProgress({ started: true, step: 3, passed }));
     const run = await open(await loadLesson('cluster-architecture'));
     await applySolution(run);
     expect(await sh('kubectl wait pod/hello-2 --for=condition=Ready --timeout=60s')).toContain('condition met');
@@ -205,7 +218,7 @@ const listingOf = (run: LessonRun) =>
 test('Show me asks first, and reading changes nothing but counts as help', () =>
   inPage(async ({ open, sh, settle, storage, files }) => {
     const run = await open(await loadLesson('yaml-basics'));
-    const shown = () => (storage.get('lesson-state/yaml-basics') as { shown: string[] }).shown;
+    const shown = () => (storage.recall('lesson-state/yaml-basics') as { shown: string[] }).shown;
     await sh('kubectl create configmap cafe --from-literal=city=Lisbon');
     await settle();
     run.goTo(2);
@@ -231,13 +244,16 @@ test('Show me asks first, and reading changes nothing but counts as help', () =>
     await sh(`kubectl apply -f - <<'END'\n${kiosk}END`);
     reopened.goTo(2);
     await settle();
-    expect(storage.get('lesson/yaml-basics')).toMatchObject({ passed: ['key-added', 'quoted'], helped: ['quoted'] });
+    expect(attemptOf(storage.progress.get('yaml-basics'))).toMatchObject({
+      passed: ['key-added', 'quoted'],
+      helped: ['quoted'],
+    });
 
     await reopened.showMe.open();
     expect(reopened.view.solution).toMatchObject({ stage: 'reading', steps: [{ index: 1 }] });
     await reopened.showMe.apply();
     expect([...files.keys()]).toEqual(['yaml-basics/bakery.yaml']);
-    expect(storage.get('lesson/yaml-basics')).toMatchObject({ helped: ['quoted', 'errors-fixed'] });
+    expect(attemptOf(storage.progress.get('yaml-basics'))).toMatchObject({ helped: ['errors-fixed', 'quoted'] });
   }));
 
 test.each(['stopped', 'closed'])('Show me interrupts its command when it is %s', (how) =>

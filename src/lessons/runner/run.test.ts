@@ -3,6 +3,7 @@ import { slowStartCondition } from '../../api/slow-start.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Check, Verdict } from '../check.ts';
 import { readFolder } from '../format/folder.ts';
+import { memoryRecords } from '../testing/record-host.ts';
 import { LessonRun, type RunHost } from './run.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -24,8 +25,10 @@ minutes: 1
 `;
 
 function createRun(check: Check, cluster: object = {}, source = text, second = check): LessonRun {
-  const stored = new Map<string, unknown>([['lesson-state/90-lamps', { started: true, format: 2 }]]);
+  const records = memoryRecords().hostIn();
+  records.keep('lesson-state/90-lamps', { started: true });
   const host: RunHost = {
+    ...records,
     cluster: {
       trace: { subscribe: () => () => {}, events: () => [] },
       clock: { now: () => 0 },
@@ -35,8 +38,6 @@ function createRun(check: Check, cluster: object = {}, source = text, second = c
       kubectl: async () => ({ stdout: '', stderr: '', exitCode: 0 }),
       shell: async () => ({ stdout: '', stderr: '', exitCode: 0 }),
     },
-    recall: (key) => stored.get(key),
-    keep: (key, value) => void stored.set(key, value),
     put: () => {},
     now: () => Date.now(),
     later: (milliseconds, callback) => {
@@ -108,6 +109,18 @@ test('a change to the cluster is no failed attempt at an answer field', async ()
     await vi.advanceTimersByTimeAsync(10_000);
   }
   expect(run.view.steps.map(({ tasks }) => tasks[0]?.tries)).toEqual([1, 0]);
+  run.close();
+});
+
+test('a command in a step without tasks is no try at the next step', async () => {
+  const subscribe = vi.fn((_: (events: object[]) => void) => () => {});
+  const cluster = { trace: { subscribe, events: () => [] }, clock: { now: () => 0, paused: true } };
+  const run = createRun(async () => 'Off.', cluster, text.replace('## One', '## Look around\n\nRead.\n\n## One'));
+  await run.begin();
+  subscribe.mock.lastCall?.[0]([{ time: 1, gate: 'committed', detail: { user: 'kubernetes-admin' } }]);
+  run.goTo(1);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(run.view.steps[1]?.tasks.map(({ isMissed }) => isMissed)).toEqual([false]);
   run.close();
 });
 

@@ -2,6 +2,7 @@
 //
 // A task is checked once its step has been opened, and stays passed. Checks never overlap.
 
+import { deepEqual } from '../../lib/deep-equal.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
@@ -36,8 +37,6 @@ export interface RunHost extends RecordHost, AttemptHost {
   waitForCourse?: (() => Promise<void>) | undefined;
   /** Gives a file of the learner this text. If it had another, that goes to the trash. */
   put(file: LessonFile): void | Promise<void>;
-  /** Real time, in ms since the epoch. */
-  now(): number;
 }
 
 const maxAnswerLength = 1000;
@@ -104,6 +103,10 @@ export class LessonRun {
     return this.#record.progress;
   }
 
+  get #submitted(): Record<string, string> {
+    return Object.fromEntries(Object.entries(this.#progress.submitted).map(([task, { value }]) => [task, value]));
+  }
+
   get #optional(): string[] {
     return optionalTasks(addedTasks(this.#lesson.steps), this.#progress);
   }
@@ -112,8 +115,8 @@ export class LessonRun {
     const newestRevision = Math.max(1, ...Object.values(addedTasks(this.#lesson.steps)));
     // Once a task has passed, the default of 0 means the oldest step, which an inserted step may precede.
     const step = storedIndexes(this.#lesson.steps)[this.#view.step];
-    if (step && this.#progress.step === 0) this.#record.update(() => ({ step }));
-    this.#record.pass(tasks, this.#host.now(), newestRevision);
+    if (step && this.#progress.bookmark.value.step === 0) this.#record.goTo(step);
+    this.#record.pass(tasks, newestRevision);
   }
 
   get view(): LessonView {
@@ -182,7 +185,7 @@ export class LessonRun {
     const { passed } = this.#progress;
     const player = this.#player();
     if (record.missing.length > 0) this.#set({ passedElsewhere: this.#isFinished() ? 'all' : 'some' });
-    if (!record.isSetUp) {
+    if (!record.state.started) {
       // an interrupted start has already waited, and may have stopped the API server since
       if (record.state.startPart === undefined) await this.#host.waitForCourse?.();
       const since = this.#second();
@@ -191,7 +194,7 @@ export class LessonRun {
         record.setState({ startPart });
       };
       await startLesson(this.#lesson, player, { resumeAt: record.state.startPart, onPart });
-      record.setState({ started: true, startPart: undefined, passed: [], format: 2, cleared: false, since });
+      record.setState({ started: true, startPart: undefined, passed: [], since });
     }
     // also on returning, for nodes that were added and for the shared sandboxes of earlier releases
     await configureProxyWait(this.#lesson, player);
@@ -201,7 +204,7 @@ export class LessonRun {
       await replayPassed(loaded, passed, player, record.state.passed, this.#optional);
       record.setState({ passed: [...record.state.passed, ...record.missing] });
     }
-    record.enter(this.#host.now());
+    record.enter();
   }
 
   #assertOpen(): void {
@@ -220,7 +223,7 @@ export class LessonRun {
 
   goTo(step: number): void {
     if (step < 0 || step >= this.#view.steps.length || step === this.#view.step) return;
-    this.#record.update(() => ({ step: storedIndexes(this.#lesson.steps)[step] ?? step }));
+    this.#record.goTo(storedIndexes(this.#lesson.steps)[step] ?? step);
     this.showMe.close();
     this.#set({ step });
     void this.#scenario?.enter(step);
@@ -245,8 +248,7 @@ export class LessonRun {
     const value = answer.trim().slice(0, maxAnswerLength);
     if (this.#progress.passed.includes(task)) return;
     // an unchanged answer must not invalidate a check in progress
-    if (value !== this.#progress.submitted[task])
-      this.#record.update(({ submitted }) => ({ submitted: { ...submitted, [task]: value } }));
+    if (value !== this.#submitted[task]) this.#record.submit(task, value);
     const change = ({ id, field }: TaskView) =>
       id === task && field ? { hint: '', field: { ...field, value, checking: true } } : {};
     this.#set({ steps: this.#withTaskChanges(change) });
@@ -310,15 +312,14 @@ export class LessonRun {
 
   #addTries(failed: readonly TaskView[]): void {
     if (failed.length === 0) return;
-    const tries = { ...this.#progress.tries };
-    for (const { id } of failed) tries[id] = (tries[id] ?? 0) + 1;
-    this.#record.update((progress) => ({ tries: { ...progress.tries, ...tries } }));
+    this.#record.countTries(failed.map(({ id }) => id));
+    const { tries } = this.#progress;
     this.#set({ steps: this.#withTaskChanges(({ id }) => ({ tries: tries[id] ?? 0 })) });
   }
 
   /** The change that marks the view as done, if all tasks have passed. */
   #completion(): Partial<LessonView> {
-    return this.#isFinished() ? { state: 'done', took: this.#progress.ended - this.#progress.began } : {};
+    return this.#isFinished() ? { state: 'done', took: this.#progress.lastPass - this.#progress.began } : {};
   }
 
   /** `quiet` is the time that has passed without a check. */
@@ -330,7 +331,7 @@ export class LessonRun {
         return;
       }
       this.#dirty = false;
-      const isReplaced = this.#record.earlierAttempt !== undefined;
+      const { isReplaced } = this.#record;
       if (isReplaced !== Boolean(this.#view.isReplaced)) this.#set({ isReplaced });
       void this.#check().finally(() => this.#poll(0));
     });
@@ -347,13 +348,13 @@ export class LessonRun {
         ([id]) => reached.includes(id) && !this.#progress.passed.includes(id),
       );
       if (open.length === 0) return;
-      const { submitted } = this.#progress;
+      const submitted = this.#submitted;
       const invalid = new Set<string>();
       const context = lookAt(this.#host.cluster, this.#began);
       const results = await runChecks(Object.fromEntries(open), context, submitted, (id) => invalid.add(id));
       const verdicts = await withOfflineHints(results, context);
       // the verdicts are stale after a new answer
-      if (this.#closed || submitted !== this.#progress.submitted) return;
+      if (this.#closed || !deepEqual(submitted, this.#submitted)) return;
       const passed = Object.keys(verdicts).filter((id) => verdicts[id] === true);
       if (passed.length > 0) this.#pass(passed);
       const isWrong = (verdict?: string | true) => typeof verdict === 'string' && !isUndecided(verdict);

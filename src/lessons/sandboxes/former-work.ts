@@ -1,21 +1,24 @@
 // A learner's work in a sandbox that its lesson no longer opens in: the lesson's cluster has changed, or an earlier
 // release removed the lesson from a shared sandbox.
 
-import type { ClusterConfig } from '../../cluster/config/config.ts';
-import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
-import { currentSandbox, requireSandbox, type Sandbox, writeEntry } from '../../cluster/storage/sandboxes/list.ts';
-import { type Settings, settingsOf, storeSettings } from '../../cluster/storage/sandboxes/settings.ts';
-import { configKey, storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
-import { mayTakeFiles } from '../../cluster/storage/sandboxes/trust.ts';
-import { settingPrefix } from '../../cluster/storage/stores.ts';
+import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
+import {
+  configOf,
+  currentSandbox,
+  mayTakeFiles,
+  readStored,
+  updateSandbox,
+  withSandboxFiles,
+  writeStored,
+} from '../../cluster/storage/index.ts';
+import type { ImageMap } from '../../cri/image-map.ts';
 import type { FileTree } from '../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../files/path.ts';
-import { attempt } from '../../lib/errors.ts';
 import { givenImageMapKey, ownImageMap } from '../courses/image-map.ts';
 import { storageId } from '../progress/former-ids.ts';
 import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';
 import { formerSandboxOf } from './placement.ts';
-import { hostIn, type LessonName } from './stored.ts';
+import type { LessonName } from './stored.ts';
 
 export interface FormerWork {
   sandbox: Sandbox;
@@ -27,15 +30,10 @@ export interface FormerWork {
   isCopied?: boolean;
 }
 
-const givenImageMapSetting = settingPrefix + givenImageMapKey;
-
-const configOf = (settings: Settings): ClusterConfig => storedConfig((key) => settings[key] ?? null);
-
 async function differsOnlyInImages(sandbox: Sandbox, id: string, plan: ClusterPlan): Promise<boolean> {
   if (plan.scenario || !plan.config) return false;
-  const settings = await settingsOf(sandbox.id);
-  const given = attempt(() => JSON.parse(settings[givenImageMapSetting] ?? ''));
-  const imageMap = ownImageMap(configOf(settings).imageMap, given);
+  const given = readStored<ImageMap | null>(givenImageMapKey, null, sandbox.id) ?? undefined;
+  const imageMap = ownImageMap(configOf(sandbox.id).imageMap, given);
   return sandbox.owner === (await ownerFor(id, { ...plan.config, imageMap }));
 }
 
@@ -44,23 +42,22 @@ export async function findFormerWork(lesson: LessonName, plan: ClusterPlan): Pro
   if (!sandbox) return undefined;
   // if the comparison fails, the learner is still told where the work is
   const canContinue = await differsOnlyInImages(sandbox, lesson.id, plan).catch(() => false);
-  const hasFiles = Boolean(hostIn(currentSandbox.id).recall('lesson-files'));
+  const hasFiles = Boolean(readStored('lesson-files', undefined));
   return { sandbox, canContinue, takesFiles: !hasFiles && mayTakeFiles(currentSandbox, sandbox) };
 }
 
 /** Gives a sandbox the plan's image substitutions, which its nodes read when it is next opened. */
-export async function adoptSandbox(sandbox: Sandbox, { config, owner }: ClusterPlan): Promise<void> {
-  const changed = { ...configOf(await settingsOf(sandbox.id)), imageMap: config?.imageMap };
+export function adoptSandbox({ id }: Sandbox, { config, owner }: ClusterPlan): void {
+  writeStored('config', { ...configOf(id), imageMap: config?.imageMap }, id);
   // The course's entries are added again at that time.
-  await storeSettings(sandbox.id, { [configKey]: JSON.stringify(changed), [givenImageMapSetting]: '{}' });
-  writeEntry({ ...requireSandbox(sandbox.id), owner });
+  writeStored(givenImageMapKey, {}, id);
+  updateSandbox(id, { owner });
 }
 
 /** Copies a lesson's files from another sandbox into the lesson's stash in `to`. Returns whether any were copied. */
 export async function copyLessonFiles(id: string, from: Sandbox, to: FileTree): Promise<boolean> {
   const stash = `${lessonStash}/${storageId(id)}`;
-  const setting = (await settingsOf(from.id))['drydock/lesson-files'];
-  const owners = Object.entries(attempt(() => JSON.parse(setting ?? '')) ?? {});
+  const owners = Object.entries(readStored<object | null>('lesson-files', null, from.id) ?? {});
   return withSandboxFiles(from, (tree) => {
     // Source paths by destination.
     const sources = new Map<string, string>();

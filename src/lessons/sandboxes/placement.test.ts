@@ -1,25 +1,20 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
+import { attemptOf, recordOfWork } from '../../cluster/learner/progress.ts';
+import { isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { withSandboxFiles } from '../../cluster/storage/files/files.ts';
-import { duplicateSandbox, exportSandbox, importSandbox } from '../../cluster/storage/index.ts';
-import { removeProgress } from '../../cluster/storage/learner/progress.ts';
-import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
-import {
-  currentSandbox,
-  findSandbox,
-  homeSandbox,
-  listSandboxes,
-  redirectTo,
-  requireSandbox,
-  type Sandbox,
-  unlist,
-  writeEntry,
-} from '../../cluster/storage/sandboxes/list.ts';
+import { lessonProgress } from '../../cluster/storage/learner/progress.ts';
+import { exportSandbox } from '../../cluster/storage/sandbox-file/export.ts';
+import { duplicateSandbox, importSandbox } from '../../cluster/storage/sandbox-file/import.ts';
+import { deleteSandbox } from '../../cluster/storage/sandboxes/delete.ts';
+import { currentSandbox, listSandboxes, requireSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { homeSandbox, redirectTo } from '../../cluster/storage/sandboxes/navigation.ts';
 import { mayUseLocalServer } from '../../cluster/storage/sandboxes/trust.ts';
-import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
-import { returnHome } from '../../cluster/storage/testing/return-home.ts';
+import { stubBrowser, unstubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { addEntry } from '../../cluster/storage/testing/entries.ts';
+import { openPage } from '../../cluster/storage/testing/page.ts';
 import { lessonStash } from '../../files/path.ts';
-import { LessonRecord } from '../progress/record.ts';
+import { LessonRecord, progressKey } from '../progress/record.ts';
 import { findFormerWork } from './former-work.ts';
 import { chooseCopy, ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';
 import { bringBackAttempt, earlierAttempts, moveToOwnSandbox, resetLesson } from './reset.ts';
@@ -27,26 +22,31 @@ import { hostIn, isSharedByLessons, recordIn } from './stored.ts';
 
 const lesson = { id: 'probes', title: 'Probes', tasks: [['a', 'b', 'c']] };
 const plan = { title: 'Probes', summary: '', owner: 'probes@course' };
-const progress = () => recordIn(currentSandbox.id, lesson).progress;
-const list = (id: string, fields: Partial<Sandbox> = {}) =>
-  writeEntry({ id, title: id, created: 0, opened: 0, ...fields });
+const key = progressKey(lesson.id);
+const work = () => recordOfWork(lessonProgress.get(key));
+
+/** The current attempt, and where it continues. */
+function progress() {
+  const { bookmark, ...attempt } = attemptOf(lessonProgress.get(key));
+  return { ...attempt, ...bookmark.value };
+}
 
 /** Sets the lesson up in a sandbox and passes tasks there. */
 function take(sandbox: string, ...tasks: string[]) {
   redirectTo(sandbox);
   const record = recordIn(sandbox, lesson);
-  record.enter(1);
-  record.setState({ started: true, format: 2 });
-  record.pass(tasks, 2);
+  record.enter();
+  record.setState({ started: true });
+  if (tasks.length > 0) record.pass(tasks);
   return record;
 }
 
-beforeEach(() => {
-  stubBrowser();
-  list('drydock');
-  redirectTo('drydock');
+let faults: ReturnType<typeof stubBrowser>;
+beforeEach(async () => {
+  faults = stubBrowser();
+  await openPage();
 });
-afterEach(returnHome);
+afterEach(unstubBrowser);
 
 test.each([
   ['probes', false],
@@ -85,7 +85,7 @@ test('lessons with one folder name and cluster get a sandbox per source', async 
 test('a lesson that was begun in a shared sandbox continues there', () => {
   take('drydock', 'a');
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'here', hasPassedHere: true, isCopy: false });
-  list('sandbox-2');
+  addEntry('sandbox-2');
   redirectTo('sandbox-2');
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'drydock' });
 });
@@ -94,9 +94,10 @@ test.each([
   ['deleted its objects', { started: true, format: 2, cleared: true, keeps: false }],
   ['left it before a task had passed', { started: false, format: 2 }],
   ['gave its objects other names', { started: true, format: 1 }],
-])('a lesson leaves the shared sandbox if an earlier release %s', (_, state) => {
+])('a lesson leaves the shared sandbox if an earlier release %s', async (_, state) => {
   localStorage.setItem('drydock/lesson/17-are-you-well', JSON.stringify({ format: 4, sandbox: 'drydock' }));
   localStorage.setItem('drydock/lesson-state/17-are-you-well', JSON.stringify(state));
+  await openPage();
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'create' });
   expect(formerSandboxOf(lesson, plan)?.id).toBe('drydock');
 });
@@ -104,7 +105,7 @@ test.each([
 test('a sandbox that lacks the results of passed tasks is not changed unasked', async () => {
   const original = await ensureLessonSandbox(lesson, plan);
   take(original, 'a');
-  list('sandbox-fork', { owner: plan.owner, isolated: true });
+  addEntry('sandbox-fork', { owner: plan.owner, isolated: true });
   take('sandbox-fork', 'a', 'b');
   redirectTo(original);
   expect(placeLesson(lesson, plan)).toMatchObject({ kind: 'ask', resumption: { sandbox: { id: 'sandbox-fork' } } });
@@ -115,19 +116,22 @@ test.each(['its own', 'a shared'])(
   async (kind) => {
     const first = kind === 'a shared' ? 'drydock' : await ensureLessonSandbox(lesson, plan);
     take(first, 'a', 'b').answer('1.0', 1);
-    hostIn(first).keep('review/probes', { format: 1, items: { 'task/a': { reviews: 1 } } });
+    const reviews = { 'task/a': { reviews: 1, recalls: 1, time: 1 } };
+    lessonProgress.addReviews(key, reviews);
     const before = progress();
 
-    const second = await resetLesson(lesson, plan, 10);
-    expect(progress()).toMatchObject({ passed: [], answers: {}, began: 10, sandbox: second });
-    expect(hostIn(second).recall('review/probes')).toEqual({ format: 1, items: {} });
+    const second = await resetLesson(lesson, plan);
+    expect(progress()).toMatchObject({ passed: [], sandbox: second });
+    expect(progress().answers).toEqual({});
+    expect(lessonProgress.reviews(key)).toEqual(reviews);
     expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: second });
     take(second, 'c');
-    expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: first }, progress: before }]);
+    expect(earlierAttempts(lesson, plan)).toMatchObject([
+      { sandbox: { id: first }, progress: { passed: before.passed, answers: before.answers } },
+    ]);
 
     bringBackAttempt(lesson, first);
     expect(progress()).toEqual(before);
-    expect(hostIn(first).recall('review/probes')).toMatchObject({ items: { 'task/a': { reviews: 1 } } });
     expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: first });
     take(first);
     bringBackAttempt(lesson, second);
@@ -137,8 +141,8 @@ test.each(['its own', 'a shared'])(
 
 test('what passes in a tab that missed a reset belongs to the earlier attempt', async () => {
   const stale = take(await ensureLessonSandbox(lesson, plan), 'a');
-  const second = await resetLesson(lesson, plan, 10);
-  stale.pass(['b'], 11);
+  const second = await resetLesson(lesson, plan);
+  stale.pass(['b']);
   expect(progress()).toMatchObject({ passed: [], sandbox: second });
   expect(earlierAttempts(lesson, plan)[0]?.progress.passed).toEqual(['a', 'b']);
 });
@@ -146,23 +150,21 @@ test('what passes in a tab that missed a reset belongs to the earlier attempt', 
 test('bringing back an attempt keeps progress whose sandbox was deleted', async () => {
   const first = await ensureLessonSandbox(lesson, plan);
   take(first, 'a');
-  const second = await resetLesson(lesson, plan, 10);
+  const second = await resetLesson(lesson, plan);
   take(second, 'b');
   redirectTo('drydock');
-  unlist(second);
-  expect(findSandbox(second)).toBeUndefined();
+  await deleteSandbox(second);
   bringBackAttempt(lesson, first);
-  expect(progress()).toMatchObject({ passed: ['a', 'b'], sandbox: first });
+  expect(progress()).toMatchObject({ passed: ['a'], sandbox: first });
+  expect(work().passed).toEqual(['a', 'b']);
 });
 
 test('a reset that finds no space changes nothing', async () => {
   const first = await ensureLessonSandbox(lesson, plan);
   take(first, 'a');
   const before = progress();
-  vi.spyOn(localStorage, 'setItem').mockImplementation(() => {
-    throw new DOMException('full', 'QuotaExceededError');
-  });
-  await expect(resetLesson(lesson, plan, 10)).rejects.toThrow('is full');
+  faults.inject({ fault: 'full', at: 0 });
+  await expect(resetLesson(lesson, plan)).rejects.toThrow('no space left');
   expect([progress(), earlierAttempts(lesson, plan)]).toEqual([before, []]);
 });
 
@@ -176,9 +178,9 @@ test('a look at a copy does not move the lesson there, but passing a task does',
   redirectTo(original);
   expect(otherCopies(lesson, plan)).toMatchObject([{ id }]);
   const record = new LessonRecord(lesson.id, { ...hostIn(id), isCopy: true });
-  record.enter(5);
+  record.enter();
   expect(progress().sandbox).toBe(original);
-  record.pass(['b'], 6);
+  record.pass(['b']);
   expect(progress().sandbox).toBe(id);
 });
 
@@ -188,7 +190,7 @@ test('a lesson with its own cluster continues in the file that it was saved to',
   take(original, 'a');
   const file = await exportSandbox(original);
   redirectTo('drydock');
-  unlist(original);
+  await deleteSandbox(original);
   redirectTo((await importSandbox(file, { title: 'Saved' })).id);
   expect(placeLesson(lesson, own)).toMatchObject({ kind: 'here' });
   expect(placeLesson(lesson, { ...own, owner: 'probes@sha256:1' })).toEqual({ kind: 'create' });
@@ -197,7 +199,7 @@ test('a lesson with its own cluster continues in the file that it was saved to',
 test("the earlier attempt in someone else's file cannot be brought back", async () => {
   const first = await ensureLessonSandbox(lesson, plan);
   take(first, 'a');
-  await resetLesson(lesson, plan, 10);
+  await resetLesson(lesson, plan);
   await importSandbox(await exportSandbox(first), { title: 'Theirs', isOthersWork: true });
   expect(earlierAttempts(lesson, plan)).toMatchObject([{ sandbox: { id: first } }]);
 });
@@ -206,21 +208,22 @@ test('the sandbox of a removed lesson is kept, and no lesson with that name is s
   const lab = { ...lesson, id: '~lab', source: 'a.zip' };
   const labPlan = { ...plan, owner: '~lab@course' };
   const id = await ensureLessonSandbox(lab, labPlan);
-  removeProgress(lab);
+  lessonProgress.remove(lab);
   expect(isLessonSandbox(requireSandbox(id))).toBe(true);
   for (const source of ['a.zip', 'b.zip']) expect(placeLesson({ ...lab, source }, labPlan)).toEqual({ kind: 'create' });
 });
 
 test('a lesson in a shared sandbox is found from anywhere if the one that it was last in is gone', async () => {
-  take('drydock', 'a').update(() => ({ sandbox: 'sandbox-deleted' }));
+  take('drydock', 'a');
+  chooseCopy(lesson, 'sandbox-deleted');
   redirectTo(await ensureLessonSandbox({ ...lesson, id: 'rbac' }, { ...plan, owner: 'rbac@course' }));
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'switch', id: 'drydock' });
 });
 
 test.each([false, true])('a sandbox that gets the files of another also gets its mark: %s', async (foreign) => {
-  list('sandbox-file', { foreign });
+  addEntry('sandbox-file', { foreign });
   const record = take('sandbox-file', 'a');
-  record.setState({ cleared: true });
+  record.setState({ started: false });
   redirectTo('drydock');
   expect((await findFormerWork(lesson, plan))?.takesFiles).toBe(!foreign);
   redirectTo(await ensureLessonSandbox(lesson, plan));
@@ -228,13 +231,13 @@ test.each([false, true])('a sandbox that gets the files of another also gets its
 
   redirectTo('sandbox-file');
   expect(requireSandbox(await moveToOwnSandbox(lesson, plan)).foreign).toBe(foreign);
-  expect(requireSandbox(await resetLesson(lesson, plan, 10)).foreign).toBe(false);
+  expect(requireSandbox(await resetLesson(lesson, plan)).foreign).toBe(false);
 });
 
 test('a lesson moves out of a shared sandbox with its progress and files, and can return', async () => {
   take('drydock', 'a');
   expect(isSharedByLessons()).toBe(false);
-  hostIn('drydock').keep('lesson-state/rbac', { started: true, format: 2 });
+  hostIn('drydock').keep('lesson-state/rbac', { started: true });
   expect(isSharedByLessons()).toBe(true);
   const file = `${lessonStash}/17-are-you-well/web.yaml`;
   await withSandboxFiles({ id: 'drydock' }, (tree) => tree.writeFile(file, 'edited', { parents: true }));
@@ -246,16 +249,16 @@ test('a lesson moves out of a shared sandbox with its progress and files, and ca
 });
 
 test('the time that a lesson takes does not include an earlier look at it', () => {
-  recordIn('drydock', lesson).enter(1);
-  const record = recordIn('drydock', lesson);
-  record.enter(5);
-  record.pass(['a'], 6);
-  recordIn('drydock', lesson).enter(9);
+  const at = (time: number) => new LessonRecord(lesson.id, { ...hostIn('drydock'), now: () => time });
+  at(1).enter();
+  at(5).enter();
+  at(6).pass(['a']);
+  at(9).enter();
   expect(progress().began).toBe(5);
 });
 
 test("a lesson opens in someone else's sandbox only if the learner chooses it", async () => {
-  list('sandbox-theirs', { owner: plan.owner, slot: 'lesson', isolated: true });
+  addEntry('sandbox-theirs', { owner: plan.owner, slot: 'lesson', isolated: true });
   hostIn('sandbox-theirs').keep('foreign', true);
   expect(placeLesson(lesson, plan)).toEqual({ kind: 'create' });
   chooseCopy(lesson, 'sandbox-theirs');
@@ -266,4 +269,44 @@ test("a scenario does not continue in an ordinary sandbox, whatever that sandbox
   const scenario = { owner: 'probes@sha256:0', config: defaultClusterConfig, scenario: {} as never };
   take('drydock').setState({ owner: scenario.owner });
   expect(placeLesson(lesson, scenario)).toEqual({ kind: 'create' });
+});
+
+test.each([
+  ["a lesson's", false],
+  ['an ordinary', true],
+])('%s sandbox file, once opened, becomes the sandbox of new tabs: %s', async (_, isHome) => {
+  const original = isHome ? 'drydock' : await ensureLessonSandbox(lesson, plan);
+  take(original, 'a');
+  const { id } = await importSandbox(await exportSandbox(original), { title: 'Saved' });
+  redirectTo(id);
+  await openPage();
+  expect(currentSandbox.id, 'after a reload').toBe(id);
+
+  sessionStorage.clear();
+  history.replaceState(null, '', 'https://drydock.test/');
+  await openPage();
+  expect(currentSandbox.id).toBe(isHome ? id : 'drydock');
+});
+
+test.each<[string, (id: string) => Promise<Sandbox>]>([
+  ['a duplicate', (id) => duplicateSandbox(id)],
+  ['a file', async (id) => importSandbox(await exportSandbox(id), { title: 'Mine' })],
+  ['a disowned file', async (id) => importSandbox(await exportSandbox(id), { title: 'Theirs', isOthersWork: true })],
+])('tasks that Show me solved stay helped if the lesson is reset and continues in %s', async (_, copyOf) => {
+  const tasks = lesson.tasks.flat();
+  const first = await ensureLessonSandbox(lesson, plan);
+  const record = take(first);
+  record.markShown(tasks);
+  record.pass(tasks);
+  const copy = await copyOf(first);
+  take(await resetLesson(lesson, plan));
+
+  chooseCopy(lesson, copy.id);
+  // The copy has the solution's objects, so its checks pass at once.
+  take(copy.id, ...tasks);
+  expect(placeLesson(lesson, plan)).toMatchObject({ kind: 'here' });
+  expect([progress().helped, work().helped]).toEqual([tasks, tasks]);
+
+  take(await resetLesson(lesson, plan), 'a');
+  expect(work().helped, 'after solving one unaided').toEqual(['b', 'c']);
 });

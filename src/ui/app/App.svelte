@@ -1,19 +1,22 @@
 <!-- The page: top bar, banners, panes and dialogs. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { on } from 'svelte/events';
-  import { dockerClusterOf, replaySlot } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox, keepSandbox, listSandboxes } from '../../cluster/storage/sandboxes/list.ts';
-  import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
-  import { showsOtherSite, siteCourse } from '../../cluster/storage/site/course.ts';
-  import { followOtherTabs, overflowEvents, overflowState } from '../../cluster/storage/site/overflow.ts';
+  import { showsOtherSite, siteCourse } from '../../cluster/browser/site.ts';
+  import { dockerClusterOf, replaySlot } from '../../cluster/sandbox/kinds.ts';
+  import {
+    currentSandbox,
+    keepSandbox,
+    listSandboxes,
+    needsHostApproval,
+    readStored,
+    unsaved,
+  } from '../../cluster/storage/index.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import type { LessonCatalog } from '../learn/session/catalog.ts';
   import { lastLesson } from '../learn/session/last-lesson.ts';
   import { LessonSession } from '../learn/session/session.svelte.ts';
-  import StorageFullBanner from '../sandboxes/StorageFullBanner.svelte';
   import { provideFeatures } from '../state/features.ts';
-  import { readStored } from '../state/local-storage.ts';
+  import { learner } from '../state/learner.svelte.ts';
   import ClusterBanners from './ClusterBanners.svelte';
   import HostBanners from './HostBanners.svelte';
   import IncomingLinks from './IncomingLinks.svelte';
@@ -52,14 +55,11 @@
     if (connection.processesNow.some(({ damage }) => damage)) sawDamage = true;
   });
 
-  let overflow = $state(overflowState());
+  let storageFailure = $state.raw(unsaved.failure());
 
   onMount(() => {
     const disposers = [layout.connect(), files.connect(), ...(layout.window ? [] : [session.connect()])];
-    disposers.push(
-      followOtherTabs(),
-      on(overflowEvents, 'change', () => (overflow = overflowState())),
-    );
+    disposers.push(unsaved.watch(() => (storageFailure = unsaved.failure())));
     return () => {
       for (const dispose of disposers) dispose();
     };
@@ -78,6 +78,11 @@
     <Shortcuts onlearn={() => session.showOverview()} />
   {/await}
   {#if layout.shows('bar')}<TopBar {session}>{@render clusterNotice(true)}</TopBar>{/if}
+  {#if learner.isKnown && !layout.window && (layout.narrow || !layout.shows('bar'))}
+    {#await import('../learners/LearnerBadge.svelte') then { default: LearnerBadge }}<LearnerBadge
+        place="line"
+      />{/await}
+  {/if}
   <div class="banners scroll">
     {#if isReplay}
       {#await loadReplayBanner() then { default: ReplayBanner }}<ReplayBanner />{/await}
@@ -106,7 +111,11 @@
     {/if}
     <HostBanners />
     <LoadFailureBanner />
-    {#if overflow !== 'empty'}<StorageFullBanner isUnsaved={overflow === 'unsaved'} />{/if}
+    {#if storageFailure}
+      {#await import('../sandboxes/StorageFullBanner.svelte') then { default: StorageFullBanner }}<StorageFullBanner
+          failure={storageFailure}
+        />{/await}
+    {/if}
     <ClusterBanners {restart} />
     {#if sawDamage}
       {#await import('../recovery/DamageNotice.svelte') then { default: DamageNotice }}
@@ -136,17 +145,8 @@
   {#if nodeRestart.isConfirmed && !isReplay}
     <PageHint text="A reload restarts the nodes. Pods show ContainerStatusUnknown, then one more restart." />
   {/if}
-  {#if dialogs.sandboxOpen}
-    {#await import('../sandboxes/SandboxesDialog.svelte') then { default: SandboxesDialog }}<SandboxesDialog />{/await}
-  {/if}
-  {#if dialogs.backupOpen}
-    {#await import('../sandboxes/BackupDialog.svelte') then { default: BackupDialog }}<BackupDialog />{/await}
-  {/if}
-  {#if dialogs.restore}
-    {#await import('../sandboxes/RestoreDialog.svelte') then { default: RestoreDialog }}<RestoreDialog />{/await}
-  {/if}
-  {#if dialogs.whatIfOpen}
-    {#await import('../whatif/WhatIfDialog.svelte') then { default: WhatIfDialog }}<WhatIfDialog />{/await}
+  {#if dialogs.isAnyOpen}
+    {#await import('./OpenDialogs.svelte') then { default: OpenDialogs }}<OpenDialogs />{/await}
   {/if}
   {#if session.overview}
     {#await import('../learn/overview/Home.svelte') then { default: Home }}<Home {session} />{/await}

@@ -1,7 +1,7 @@
 <!-- The banners of a course's site: work from other sites, and the creation of the course's objects. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { siteCourse } from '../../cluster/storage/site/course.ts';
+  import { siteCourse } from '../../cluster/browser/site.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import { courseObjectsOf } from '../learn/session/course-objects.svelte.ts';

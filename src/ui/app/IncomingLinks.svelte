@@ -1,14 +1,13 @@
 <!-- Detects sandbox, class and access links and an opened sandbox's note, and loads their UI on demand. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { missingSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { learnerSettings, missingSandbox, readStored } from '../../cluster/storage/index.ts';
   import type { LessonSession } from '../learn/session/session.svelte.ts';
   import { useFeatures } from '../state/features.ts';
-  import { readStored } from '../state/local-storage.ts';
 
   let { session }: { session: LessonSession } = $props();
   const { dialogs } = useFeatures();
-  const membership = readStored<{ code: string } | undefined>('class', undefined);
+  const membership = learnerSettings.get('class');
   let inClass = $state(membership !== undefined);
   let hasIncomingSandbox = $state(
     readStored('arriving', undefined) !== undefined || readStored('shared-note', '') !== '',

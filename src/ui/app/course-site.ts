@@ -1,9 +1,14 @@
 // Applies the site's course to the sandbox before its cluster starts: configuration, starter files and Helm repository.
 // CourseBanners.svelte then has its objects created.
 
-import { currentSandbox, listSandboxes, missingSandbox } from '../../cluster/storage/sandboxes/list.ts';
-import { readSetting } from '../../cluster/storage/sandboxes/settings.ts';
-import { storedConfig } from '../../cluster/storage/sandboxes/stored-config.ts';
+import {
+  configOf,
+  currentSandbox,
+  listSandboxes,
+  missingSandbox,
+  readStored,
+  writeStored,
+} from '../../cluster/storage/index.ts';
 import type { ImageMap } from '../../cri/image-map.ts';
 import { entryFileOf } from '../../lessons/courses/entry-file.ts';
 import { givenImageMapKey, updateImageMap } from '../../lessons/courses/image-map.ts';
@@ -17,7 +22,6 @@ import { ownPaper } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { samples } from '../state/files/samples.ts';
 import { giveStarterFiles, starterFilesKey } from '../state/files/starter-files.ts';
-import { readStored, writeStored } from '../state/local-storage.ts';
 
 const isStored = (key: string) => readStored(key, undefined) !== undefined;
 
@@ -26,10 +30,10 @@ const hasLessons = ({ sections }: PublishedCourse) => sections.some(({ lessons }
 function giveImageMap(course: PublishedCourse): void {
   const given = readStored<ImageMap | null>(givenImageMapKey, null) ?? undefined;
   if (!given && !course.imageMap) return;
-  const config = storedConfig(readSetting);
+  const config = configOf();
   const updated = updateImageMap({ imageMap: config.imageMap, given }, course.imageMap);
-  if (writeStored('config', { ...config, imageMap: updated.imageMap }))
-    writeStored(givenImageMapKey, updated.given ?? null);
+  writeStored('config', { ...config, imageMap: updated.imageMap });
+  writeStored(givenImageMapKey, updated.given ?? null);
 }
 
 async function giveFiles(files: Features['files'], course: PublishedCourse, isNew: boolean): Promise<void> {

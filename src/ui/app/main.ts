@@ -3,12 +3,14 @@
 //
 // Invariant: the shell (editor, files, layout) works before and without a cluster.
 
-import { mount } from 'svelte';
+import { type Component, mount } from 'svelte';
+import { siteCourse } from '../../cluster/browser/site.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { siteCourse } from '../../cluster/storage/site/course.ts';
+import { enterSandbox, openStorage, unsaved } from '../../cluster/storage/index.ts';
 import { messageOf } from '../../lib/errors.ts';
 import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
 import { guardReload, watchLoadFailures } from '../common/load-failures.ts';
+import { readExamMode } from '../state/exam-mode.svelte.ts';
 import App from './App.svelte';
 import { openAutomation } from './automation.ts';
 import '../design/base.css';
@@ -70,17 +72,29 @@ export async function startPage({ script, kubectl, start, lessons }: PageOptions
   watchLoadFailures();
   const guarded = prepareForTranslation();
   let allowLoadEvent = () => {};
-  const gatePassed = passReleaseGate(script, async () => {
+  /** Shows a screen in place of the page. If this tab has an older release, the host may no longer have its file. */
+  async function showScreen<Props extends Record<string, unknown>>(
+    loading: Promise<{ default: Component<Props> }>,
+    props: Props,
+  ): Promise<void> {
     allowLoadEvent();
-    // If this tab is the older one, the host may no longer have the prompt's file.
-    const prompt = await import('./OtherReleaseOpen.svelte').catch(() => undefined);
+    const screen = await loading.catch(() => undefined);
     await guarded();
     new Layout().applyTheme();
     target.replaceChildren();
-    mount(prompt?.default ?? LoadFailureBanner, { target });
+    if (screen) mount(screen.default, { target, props });
+    else mount(LoadFailureBanner, { target });
+  }
+  const opened = openStorage({
+    waitForOtherReleases: (sandboxIds) =>
+      passReleaseGate(script, sandboxIds, () => void showScreen(import('./OtherReleaseOpen.svelte'), {})),
+    askForLearner: () => new Promise((onchosen) => void showScreen(import('./WhoIsThere.svelte'), { onchosen })),
+  }).catch((cause) => {
+    throw new Error(`this browser's storage cannot be read: ${messageOf(cause)}`, { cause });
   });
   if (new URLSearchParams(location.search).has('board')) {
-    await gatePassed;
+    // The board works without storage.
+    await opened.catch(() => {});
     await guarded();
     new Layout().applyTheme();
     target.replaceChildren();
@@ -95,12 +109,16 @@ export async function startPage({ script, kubectl, start, lessons }: PageOptions
     allowLoadEvent();
     return offerToSkipFiles(target);
   });
-  const sandboxChosen = gatePassed.then(() => enterLinkedLesson(lessons, skipped));
-  const filesLoaded = sandboxChosen.then(() => loadEditorFiles(skipped));
+  const sandboxChosen = opened.then(async () => {
+    readExamMode();
+    await enterLinkedLesson(lessons, skipped);
+    enterSandbox();
+  });
+  const filesLoaded = loadEditorFiles(sandboxChosen, skipped);
   const mounted: Promise<Workspace> = filesLoaded.then(async (files) => {
     await guarded();
     const workspace = new Workspace({ kubectl, files });
-    guardReload(() => files.flush().then(() => files.storageFailed));
+    guardReload(() => files.flush().then(async () => !(await unsaved.flush()) || files.storageFailed));
     const restart = () => {
       workspace.connection.failure = '';
       return startCluster();

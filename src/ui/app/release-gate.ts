@@ -10,18 +10,22 @@ const promptDelayMs = 1000;
 
 /**
  * `script` is the URL of the page's entry script. If the page has to wait, this calls `prompt` and never resolves: it
- * reloads the page, whose modules have read settings that the other tab may have changed since.
+ * reloads the page, which has read records that the other tab may have changed since.
  */
-export async function passReleaseGate(script: string, prompt: () => void): Promise<void> {
+export async function passReleaseGate(
+  script: string,
+  sandboxIds: readonly string[],
+  prompt: () => void,
+): Promise<void> {
   // An insecure page has no locks, and blocked storage refuses them. Neither runs a cluster.
   if (!navigator.locks) return;
   // Requested before the query, so that of two releases that start at once, at least one finds the other. The service
   // worker keeps this release's files while the lock is held.
   navigator.locks.request(script, { mode: 'shared' }, () => new Promise(() => {})).catch(() => {});
-  const others = await locksOfOtherReleases(script).catch(() => []);
+  const others = await locksOfOtherReleases(script, sandboxIds).catch(() => []);
   if (others.length === 0) return;
   later(promptDelayMs, prompt);
-  await otherReleasesClosed(script);
+  await otherReleasesClosed(script, sandboxIds);
   location.reload();
   await new Promise(() => {});
 }

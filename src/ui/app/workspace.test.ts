@@ -1,21 +1,17 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { readStored, writeStored } from '../../cluster/storage/sandboxes/settings.ts';
+import { closePage } from '../../cluster/storage/testing/close-page.ts';
 import { Conductor } from '../../trace/conductor.ts';
 import { TraceLog } from '../../trace/log.ts';
 import { event } from '../../trace/testing/event.ts';
 import { Workspace } from './workspace.ts';
 
-const stored = new Map<string, string>();
-
 beforeEach(() => {
   vi.useFakeTimers();
-  stored.clear();
+  closePage();
   vi.stubGlobal('location', { search: '' });
   vi.stubGlobal('document', { visibilityState: 'hidden' });
-  vi.stubGlobal('localStorage', {
-    getItem: (key: string) => stored.get(key) ?? null,
-    setItem: (key: string, value: string) => void stored.set(key, value),
-  });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -40,7 +36,7 @@ function adopt(readOnly: boolean) {
 }
 
 test('breakpoints of the last visit stop the cluster of this one', () => {
-  stored.set('drydock/breakpoints', JSON.stringify([{ kind: 'Pod', name: 'web' }]));
+  writeStored('breakpoints', [{ kind: 'Pod', name: 'web' }]);
   const { page, conductor } = adopt(false);
   const about = (name: string) => ({
     gate: 'bind' as const,
@@ -59,11 +55,11 @@ test('breakpoints of the last visit stop the cluster of this one', () => {
 
 test('a stored condition on `will` is converted, or else kept and reported', async () => {
   const unconvertible = { when: 'will.endsWith("gone")' };
-  stored.set('drydock/breakpoints', JSON.stringify([unconvertible, { when: 'will.contains("bind")' }]));
+  writeStored('breakpoints', [unconvertible, { when: 'will.contains("bind")' }]);
   const { page, conductor } = adopt(false);
   await vi.dynamicImportSettled();
   const converted = { when: expect.stringMatching(/^intents\.exists/) };
-  expect(JSON.parse(stored.get('drydock/breakpoints')!)).toEqual([unconvertible, converted]);
+  expect(readStored('breakpoints', [])).toEqual([unconvertible, converted]);
   expect(page.breakpoints.invalid).toEqual([{ stop: unconvertible, error: expect.stringContaining('Test intents') }]);
   conductor.arrived('kube-scheduler-1', 1, event({ gate: 'bind', intents: [{ type: 'bind', node: 'node-1' }] }));
   expect(page.stepping.conductor.paused).toBe(true);

@@ -1,7 +1,7 @@
 // What each view shows in a figure that has no link.
 
 import { type ClusterConfig, defaultClusterConfig, racksConfig } from '../../cluster/config/config.ts';
-import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import type { ViewId } from '../state/view-ids.ts';
 
 interface Example {

@@ -3,8 +3,8 @@
 import { mount } from 'svelte';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { startMemoryCluster } from '../../cluster/in-process/memory-cluster.ts';
-import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
+import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { examplePath } from '../../explain/packet-path/example.ts';
 import { importEntries } from '../../files/archive.ts';

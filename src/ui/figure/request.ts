@@ -1,8 +1,8 @@
 // Reads what a figure's URL asks for.
 
-import { packSandbox, unpackSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { isPresetSlot, presets } from '../../cluster/storage/sandboxes/presets.ts';
+import { isPresetSlot, presets } from '../../cluster/sandbox/presets.ts';
+import { packSandbox, unpackSandbox } from '../../cluster/sandbox/sandbox-file.ts';
+import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import { linkTo, sandboxIn } from '../share/link.ts';
 import { addressOf, parts, partsIn, viewIn, wordsIn } from '../state/parts.ts';

@@ -1,15 +1,15 @@
 <!-- The dismissible first-visit guide. Its steps follow the cluster's state. -->
 <script lang="ts">
+  import { lessonProgress, readStored, writeStored } from '../../cluster/storage/index.ts';
   import { announceChanges } from '../common/announce-changes.svelte.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { viewPod } from '../state/kube.ts';
-  import { readStored, storedKeys, writeStored } from '../state/local-storage.ts';
 
   let { oncourse }: { oncourse: () => void } = $props();
   const { connection, files, layout, lists, stepping } = useFeatures();
-  let dismissed = $state(readStored('guide-away', false) || storedKeys('lesson/').length > 0);
+  let dismissed = $state(readStored('guide-away', false) || lessonProgress.all().length > 0);
   let hasOpenedPreview = $state(false);
 
   const web = $derived(lists.deployments.now.get('default/web'));

@@ -1,5 +1,6 @@
 <!-- The help dialog. -->
 <script lang="ts">
+  import { loadPage } from '../../cluster/storage/index.ts';
   import { manualUrl } from '../../lib/manual.ts';
   import Dialog from '../common/Dialog.svelte';
   import Glossary from '../glossary/Glossary.svelte';
@@ -24,7 +25,7 @@
     if (!confirm(connection.cluster?.dockerLink ? question + volumes : question)) return;
     await connection.cluster?.destroy();
     clearClusterState();
-    location.reload();
+    await loadPage();
   }
 
   const keys: [string, string][] = [

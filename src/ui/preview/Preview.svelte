@@ -1,7 +1,6 @@
 <!-- A browser within the page, for what Services, Ingresses, Gateways and pods serve. -->
 <script module lang="ts">
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-  import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
+  import { currentSandbox, needsHostApproval } from '../../cluster/storage/index.ts';
 
   /** No Content Security Policy covers WebRTC, with which a script could contact any host. */
   let mayRunScripts = $state(!needsHostApproval(currentSandbox));

@@ -1,10 +1,10 @@
 <!-- Reports damaged etcd data. Without a quorum it offers recovery, and first shows what that would lose. -->
 <script lang="ts">
   import type { EtcdRecovery } from '../../cluster/cluster.ts';
+  import { loadPage, removeStored } from '../../cluster/storage/index.ts';
   import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
-  import { removeStored } from '../state/local-storage.ts';
 
   /** `blocking`: etcd is down for the reason given here, so other diagnoses would mislead. */
   let { blocking = $bindable() }: { blocking: boolean } = $props();
@@ -34,7 +34,7 @@
         await files.flush();
         // the bookmarks may name revisions that were lost
         removeStored('rewind');
-        return location.reload();
+        return await loadPage();
       }
       recovery = await connection.cluster?.planRecovery?.();
     } catch (error) {

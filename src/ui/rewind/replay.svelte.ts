@@ -3,10 +3,10 @@
 //
 // Invariant: it shows only what the log and etcd hold, in order, and changes nothing.
 
+import { learnerSettings } from '../../cluster/storage/index.ts';
 import { type Scene, scenesOf } from '../../explain/narrate/scenes.ts';
 import { isYours } from '../../trace/event.ts';
 import type { Features } from '../state/features.ts';
-import { readStored, writeStored } from '../state/local-storage.ts';
 import { later } from '../state/page-time.ts';
 import type { ViewId } from '../state/view-ids.ts';
 import { type Rewind, rewindOf } from './rewind.svelte.ts';
@@ -43,9 +43,9 @@ export class Replay {
   scenes = $state.raw<readonly Scene[]>([]);
   at = $state(0);
   playing = $state(false);
-  speed = $state(readStored('replay-speed', 1));
+  speed = $state(learnerSettings.get('replay-speed') ?? 1);
   /** The user has seen a replay, so none starts automatically. */
-  known = $state(readStored('replay-known', false));
+  known = $state(learnerSettings.get('replay-known') ?? false);
   /** Started automatically: takes no focus, and closes when done or when the user does something else. */
   automatic = $state(false);
   readonly #page: Dependencies;
@@ -82,7 +82,7 @@ export class Replay {
     const log = this.#page.connection.cluster?.trace;
     if (!log) return;
     this.known = true;
-    writeStored('replay-known', true);
+    learnerSettings.set('replay-known', true);
     this.automatic = automatic;
     const until = this.#page.connection.past?.time ?? Number.POSITIVE_INFINITY;
     const all = scenesOf(
@@ -154,7 +154,7 @@ export class Replay {
 
   setSpeed(speed: number): void {
     this.speed = speed;
-    writeStored('replay-speed', speed);
+    learnerSettings.set('replay-speed', speed);
     this.go(this.at);
   }
 

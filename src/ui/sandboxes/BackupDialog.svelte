@@ -1,8 +1,7 @@
 <!-- Writes and downloads a backup as soon as it opens. Needs no running cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { createBackup } from '../../cluster/storage/backup/create.ts';
-  import { otherSiteKeys } from '../../cluster/storage/site/other-sites.ts';
+  import { createBackup, otherSiteKeys } from '../../cluster/storage/operations.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
@@ -16,6 +15,8 @@
   const operation = new Operation();
   let dialog: Dialog;
   let isComplete = $state(false);
+  let hasOtherSites = $state(false);
+  void otherSiteKeys().then(({ length }) => (hasOtherSites = length > 0));
 
   const save = () =>
     operation.run('Backing up…', async () => {
@@ -49,8 +50,8 @@
   <p><strong>Keep it private:</strong> it is not encrypted, and includes Secrets and each cluster's private keys.</p>
   <p>
     <strong>Not included:</strong>
-    {otherSiteKeys().length > 0 ? `your work on other sites at ${location.host}, ` : ''}container file systems, emptyDir
-    volumes, logs, <code translate="no">/tmp</code> on nodes, Docker hosts, and the data of volumes on Docker nodes.
+    {hasOtherSites ? `your work on other sites at ${location.host}, ` : ''}container file systems, emptyDir volumes,
+    logs, <code translate="no">/tmp</code> on nodes, Docker hosts, and the data of volumes on Docker nodes.
   </p>
   <OperationStatus {operation} />
   {#if !operation.busy}

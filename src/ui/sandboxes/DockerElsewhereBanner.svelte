@@ -2,8 +2,8 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { type DockerClusterStatus, watchDockerCluster } from '../../cluster/browser/docker-watch.ts';
-  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
+  import { currentSandbox } from '../../cluster/storage/index.ts';
   import Banner from '../common/Banner.svelte';
 
   let status = $state.raw<DockerClusterStatus>();

@@ -1,6 +1,7 @@
 <!-- Migrates to and from an external etcd. Shown when the local server can connect to one. -->
 <script lang="ts">
   import type { ClusterStorage } from '../../cluster/cluster.ts';
+  import { loadPage } from '../../cluster/storage/index.ts';
   import { useFeatures } from '../state/features.ts';
   import type { Operation } from './operation.svelte.ts';
 
@@ -25,7 +26,7 @@
     operation.run('Moving…', async () => {
       await files.flush();
       await storage.move(newEndpoints, (whose) => confirm(questions[whose]));
-      location.reload();
+      await loadPage();
     });
 
   function submit(event: SubmitEvent) {
@@ -42,7 +43,7 @@
       return;
     void operation.run('Disconnecting…', async () => {
       await storage.forsake();
-      location.reload();
+      await loadPage();
     });
   }
 </script>

@@ -1,7 +1,7 @@
 <!-- Asks whether other people's content may contact a host. Its request waits for the answer. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { hostApprovals } from '../../cluster/storage/sandboxes/host-approvals.ts';
+  import { hostApprovals } from '../../cluster/browser/host-approvals.ts';
   import { announce } from '../common/announce.ts';
   import Banner from '../common/Banner.svelte';
   import { counted } from '../common/counted.ts';

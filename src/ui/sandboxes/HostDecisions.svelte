@@ -1,7 +1,7 @@
 <!-- Lists the hosts that the reader has allowed or denied for the current sandbox, and withdraws a decision. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { hostApprovals } from '../../cluster/storage/sandboxes/host-approvals.ts';
+  import { hostApprovals } from '../../cluster/browser/host-approvals.ts';
 
   let decisions = $state.raw([...hostApprovals.decisions]);
   /** It stays after the last decision is withdrawn, to take the focus. */

@@ -1,8 +1,7 @@
 <!-- While the bridge is open: says that the user's own kubectl reaches another sandbox, and moves it here. -->
 <script lang="ts">
   import type { ClusterBridge } from '../../cluster/cluster.ts';
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-  import { isForeign } from '../../cluster/storage/sandboxes/trust.ts';
+  import { currentSandbox, isForeign } from '../../cluster/storage/index.ts';
   import Banner from '../common/Banner.svelte';
 
   let { bridge }: { bridge: ClusterBridge } = $props();

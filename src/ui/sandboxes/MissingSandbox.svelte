@@ -1,8 +1,8 @@
 <!-- Says why the sandbox that the URL named is not the one shown. -->
 <script lang="ts">
-  import { lessonSlot } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { missingSandbox, sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
-  import { presets } from '../../cluster/storage/sandboxes/presets.ts';
+  import { lessonSlot } from '../../cluster/sandbox/kinds.ts';
+  import { presets } from '../../cluster/sandbox/presets.ts';
+  import { missingSandbox, sandboxUrl } from '../../cluster/storage/index.ts';
   import Dialog from '../common/Dialog.svelte';
   import { sandboxes } from './sandboxes.svelte.ts';
 

@@ -1,19 +1,20 @@
 <!-- Says that this tab shows another site's work, and leads back. Otherwise points to the work of a site that the course replaced. -->
 <script lang="ts">
-  import { ownSiteKey, showsOtherSite, siteKey } from '../../cluster/storage/site/course.ts';
-  import { acknowledgeEarlierWork, hasEarlierWork, siteTitle } from '../../cluster/storage/site/other-sites.ts';
+  import { ownSiteKey, showsOtherSite, siteKey } from '../../cluster/browser/site.ts';
+  import { acknowledgeEarlierWork, hasEarlierWork, siteTitle } from '../../cluster/storage/operations.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { leaveForSite } from './leave-for-site.ts';
 
   const { dialogs, files, layout } = useFeatures();
-  let showsNotice = $state(layout.whole && !layout.window && hasEarlierWork());
+  let showsNotice = $state(false);
+  if (layout.whole && !layout.window) void hasEarlierWork().then((found) => (showsNotice = found));
 
   // Rejects only if the user chooses to stay.
   const leave = () => leaveForSite(files, ownSiteKey).catch(() => {});
 
   function dismiss() {
-    acknowledgeEarlierWork();
+    void acknowledgeEarlierWork();
     showsNotice = false;
   }
 

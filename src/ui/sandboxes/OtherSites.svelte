@@ -1,13 +1,14 @@
 <!-- Lists the other sites that have stored work at this origin. Renders nothing if there are none. -->
 <script lang="ts">
-  import { otherSiteKeys, siteTitle } from '../../cluster/storage/site/other-sites.ts';
+  import { otherSiteKeys, siteTitle } from '../../cluster/storage/operations.ts';
   import { useFeatures } from '../state/features.ts';
   import { leaveForSite } from './leave-for-site.ts';
   import type { Operation } from './operation.svelte.ts';
 
   let { operation }: { operation: Operation } = $props();
   const { files } = useFeatures();
-  const keys = otherSiteKeys();
+  let keys = $state.raw<string[]>([]);
+  void otherSiteKeys().then((found) => (keys = found));
 </script>
 
 {#if keys.length > 0}

@@ -1,9 +1,9 @@
 <!-- Opens a preset cluster in a sandbox of its own, or returns to it. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { createSandbox } from '../../cluster/storage/index.ts';
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-  import { type PresetSlot, presets } from '../../cluster/storage/sandboxes/presets.ts';
+  import { type PresetSlot, presets } from '../../cluster/sandbox/presets.ts';
+  import { currentSandbox } from '../../cluster/storage/index.ts';
+  import { createSandbox } from '../../cluster/storage/operations.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
   import { Operation } from './operation.svelte.ts';

@@ -1,14 +1,19 @@
 <!-- Shows what a backup holds and, after confirmation, adds it to this browser. Needs no running cluster. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import { type Backup, openBackup, type SavedSandbox } from '../../cluster/storage/backup/file.ts';
-  import { originOf, selectData } from '../../cluster/storage/backup/origin.ts';
-  import { type Restored, restoreBackup } from '../../cluster/storage/backup/restore.ts';
-  import { NoSpaceError } from '../../cluster/storage/index.ts';
-  import { closeLessonIn } from '../../cluster/storage/learner/progress.ts';
-  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-  import { siteTitle } from '../../cluster/storage/site/other-sites.ts';
+  import { ownIdPrefix } from '../../cluster/browser/site.ts';
+  import { isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
+  import { currentSandbox, removeStored } from '../../cluster/storage/index.ts';
+  import {
+    type Backup,
+    NoSpaceError,
+    openBackup,
+    originOfBackup,
+    type Restored,
+    restoreBackup,
+    type SavedSandbox,
+    siteTitle,
+  } from '../../cluster/storage/operations.ts';
   import { formatList } from '../../explain/explanation.ts';
   import { loadCourse } from '../../lessons/courses/load.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
@@ -18,6 +23,7 @@
   import { countSandboxes } from './format.ts';
   import OperationStatus from './OperationStatus.svelte';
   import { Operation } from './operation.svelte.ts';
+  import { hasOwnWork } from './own-work.ts';
   import SandboxError from './SandboxError.svelte';
   import { leaveFor } from './sandboxes.svelte.ts';
 
@@ -34,6 +40,10 @@
   let withCourseLessons = $state(true);
   const ofLessons = $derived(backup?.sandboxes.filter(({ entry }) => isLessonSandbox(entry)) ?? []);
   let showsLessons = $state(false);
+  const first = $derived(result?.added.find((each) => !each.isolated) ?? result?.added[0]);
+  const hadWork = hasOwnWork(files);
+  /** A browser that had no work of its own continues in the restored sandbox. */
+  const destination = $derived(!hadWork && isOwn ? first : undefined);
 
   function selectLessons(isSelected: boolean) {
     const ids = ofLessons.map(({ entry }) => entry.id);
@@ -56,18 +66,19 @@
       );
       backup = await openBackup(file);
       selected = backup.sandboxes.map(({ entry }) => entry.id);
-      const { isSomeoneElses, isKnownAsOwn, isOtherCourse, foreignLessons } = originOf(backup);
+      const { isSomeoneElses, isKnownAsOwn, isOtherCourse, foreignLessons } = originOfBackup(backup);
       isOwn = isSomeoneElses || isKnownAsOwn ? !isSomeoneElses : undefined;
       withCourseLessons = foreignLessons.length === 0 || !isOtherCourse;
       return '';
     });
   }
 
-  function summaryOf({ added, unchanged, merged }: Restored): string {
+  function summaryOf({ added, unchanged, trashed, merged }: Restored): string {
     const lessons = added.filter(isLessonSandbox).length;
     const parts = [
       ...(added.length > lessons ? [countSandboxes(added.length - lessons)] : []),
       ...(lessons > 0 ? [counted(lessons, 'lesson cluster')] : []),
+      ...(trashed > 0 ? [`${counted(trashed, 'earlier version')} of files`] : []),
       ...merged,
     ];
     const summary = parts.length > 0 ? `Restored ${new Intl.ListFormat('en-GB').format(parts)}.` : 'Nothing was added.';
@@ -79,17 +90,18 @@
   const restore = (whole: Backup) =>
     operation.run('Restoring…', async () => {
       if (isOwn === undefined) throw new Error('choose whose backup this is');
-      const wanted = { personal: isOwn, courseLessons: withCourseLessons };
       const sandboxes = whole.sandboxes.filter(({ entry }) => selected.includes(entry.id));
+      const choices = {
+        isOthersWork: !isOwn,
+        takesLesson: (lesson: string) => withCourseLessons || !lesson.startsWith(ownIdPrefix),
+        onCommit: () => (operation.cancel = undefined),
+      };
       result = await operation.transfer(
-        (options) =>
-          restoreBackup(
-            { ...selectData(whole, wanted), sandboxes },
-            { ...options, isOthersWork: !wanted.personal, onCommit: () => (operation.cancel = undefined) },
-          ),
+        (options) => restoreBackup({ ...whole, sandboxes }, { ...options, ...choices }),
         files.flush(),
       );
-      if (!wanted.personal || !wanted.courseLessons) for (const { id } of result.added) closeLessonIn(id);
+      // An open lesson would pass the solved tasks at once.
+      if (!isOwn || !withCourseLessons) for (const { id } of result.added) removeStored('lesson-open', id);
       return summaryOf(result);
     });
 
@@ -106,8 +118,9 @@
 
   function onclose() {
     dialogs.restore = undefined;
-    // The page reads preferences and progress when it loads, and could overwrite the restored ones.
-    if (result?.merged.length) void open(currentSandbox.id, location.hash);
+    if (destination) void open(destination.id);
+    // The page reads preferences when it loads, and could overwrite the restored ones.
+    else if (result?.merged.length) void open(currentSandbox.id, location.hash);
   }
 
   // A file may also be dropped while the dialog is open.
@@ -143,7 +156,7 @@
   {/if}
   {#if backup && !result}
     {const { author, isSomeoneElses, isOtherCourse, foreignLessons, namesakes } = $derived(
-      originOf(backup, lessonsHere),
+      originOfBackup(backup, lessonsHere),
     )}
     {const date = $derived(new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' }))}
     <h3>
@@ -213,14 +226,13 @@
     {#each backup.warnings as warning, i (i)}<p class="warning">{warning}</p>{/each}
   {/if}
   <OperationStatus {operation} showError={false} />
-  {#if result?.merged.length}<p>The page reloads when you close this dialog.</p>{/if}
+  {#if result?.merged.length && !destination}<p>The page reloads when you close this dialog.</p>{/if}
   {#if operation.error}<SandboxError error={operation.error} />{/if}
   {#if operation.error instanceof NoSpaceError}
     <p>You can also select fewer sandboxes, and restore the others later.</p>
   {/if}
   <footer class="wrap-row">
     {#if result}
-      {const first = $derived(result.added.find((each) => !each.isolated) ?? result.added[0])}
       {#if first}
         <button
           type="button"

@@ -2,8 +2,8 @@
      Also says if the sandbox is disposable. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
-  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { keepSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
+  import { keepSandbox } from '../../cluster/storage/index.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { disposalOf } from './disposal.ts';

@@ -2,7 +2,7 @@
   Why a sandbox could not be created. If space is short, also the list, so that the user can delete one and retry.
 -->
 <script lang="ts">
-  import { NoSpaceError } from '../../cluster/storage/index.ts';
+  import { NoSpaceError } from '../../cluster/storage/operations.ts';
   import { sentenceOf } from './format.ts';
   import { Operation } from './operation.svelte.ts';
   import SandboxList from './SandboxList.svelte';
@@ -16,18 +16,11 @@
 <div {@attach (element) => element.scrollIntoView({ block: 'nearest' })}>
   <p role="alert">{sentenceOf(error)}</p>
   {#if error instanceof NoSpaceError}
-    {#if error.isLocalStorage}
-      <p>
-        Sandboxes, progress and other pages on this host share it. Delete a sandbox that you no longer need, then try
-        again. You can back it up to a file first.
-      </p>
-    {:else}
-      <p>
-        Delete a sandbox that you no longer need, or free some disk space, then try again. You can back it up to a file
-        first.
-      </p>
-    {/if}
-    <SandboxList {operation} rows={sandboxes.all} cleanup showQuota={!error.isLocalStorage} />
+    <p>
+      Delete a sandbox that you no longer need, or free some disk space, then try again. You can back it up to a file
+      first.
+    </p>
+    <SandboxList {operation} rows={sandboxes.all} cleanup />
   {/if}
 </div>
 

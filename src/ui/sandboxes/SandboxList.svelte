@@ -1,17 +1,12 @@
 <!-- Sandboxes with their sizes and actions. Needs no running cluster. -->
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import { deleteSandbox, duplicateSandbox, exportSandbox, migrateSetAside } from '../../cluster/storage/index.ts';
-  import {
-    adoptAsOwn,
-    currentSandbox,
-    renameSandbox,
-    type Sandbox,
-    switchSandbox,
-  } from '../../cluster/storage/sandboxes/list.ts';
+  import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
+  import { adoptAsOwn, currentSandbox, renameSandbox, switchSandbox } from '../../cluster/storage/index.ts';
+  import { deleteSandbox, duplicateSandbox, exportSandbox } from '../../cluster/storage/operations.ts';
+
   import { estimateStorage } from '../../env/storage-estimate.ts';
+
   import { formatSize } from '../../lib/encoding/bytes.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';
   import { pageNow } from '../state/page-time.ts';
@@ -30,17 +25,8 @@
     noteOf?: (sandbox: Sandbox) => RowNote;
     /** Offers only saving and deleting. */
     cleanup?: boolean;
-    showQuota?: boolean;
   }
-  let {
-    operation,
-    rows,
-    label = 'Sandboxes',
-    sizes = new SandboxSizes(),
-    noteOf,
-    cleanup = false,
-    showQuota = true,
-  }: Props = $props();
+  let { operation, rows, label = 'Sandboxes', sizes = new SandboxSizes(), noteOf, cleanup = false }: Props = $props();
   const { files } = useFeatures();
   let estimate = $state.raw<StorageEstimate>();
 
@@ -48,20 +34,9 @@
   /** A string, so that the sandboxes are measured again only when the IDs change. */
   const ids = $derived(rows.map(({ id }) => id).join());
 
-  onMount(() => void migrate());
   $effect(() => {
     void measure(ids.split(',').filter(Boolean));
   });
-
-  /** Lists the backup that an earlier release kept. Not during a cleanup, where it would take the freed space. */
-  async function migrate() {
-    if (!cleanup)
-      await migrateSetAside().catch((error) =>
-        operation.warnings.push(
-          `A backup from an earlier release is kept, but cannot be listed yet: ${messageOf(error)}.`,
-        ),
-      );
-  }
 
   async function measure(all: string[]) {
     estimate = await estimateStorage().catch(() => undefined);
@@ -102,10 +77,9 @@
       operation.run(`Deleting “${title}”…`, async () => {
         await deleteSandbox(id);
         if (isCurrent(sandbox)) {
-          switchSandbox(undefined);
+          await switchSandbox(undefined);
           return undefined;
         }
-        await migrate();
         return `Deleted “${title}”.`;
       }),
   });
@@ -124,7 +98,7 @@
     />
   {/each}
 </ul>
-{#if showQuota && estimate?.quota}
+{#if estimate?.quota}
   {const usage = $derived(`${formatSize(estimate.usage ?? 0)} of ${formatSize(estimate.quota)}`)}
   <p class="text-secondary">
     Sizes include each sandbox's trash. Browser storage: {usage} used after compression, including cached downloads.

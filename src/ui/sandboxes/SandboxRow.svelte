@@ -19,11 +19,9 @@
 
 <script lang="ts">
   import { tick } from 'svelte';
-  import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
-  import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
-  import { keepSandbox, type Sandbox } from '../../cluster/storage/sandboxes/list.ts';
-  import { inlineSettings } from '../../cluster/storage/sandboxes/settings.ts';
-  import { isForeign } from '../../cluster/storage/sandboxes/trust.ts';
+  import { isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
+  import { isForeign, keepSandbox } from '../../cluster/storage/index.ts';
+  import { lessonsBegunIn } from '../../lessons/sandboxes/stored.ts';
   import { counted } from '../common/counted.ts';
   import Icon, { type IconName } from '../common/Icon.svelte';
   import { pageNow } from '../state/page-time.ts';
@@ -50,7 +48,7 @@
 
   /** Earlier releases began lessons in the learner's own sandbox. */
   function lessonWarning(): string {
-    const begun = lessonStatesIn(inlineSettings(sandbox.id)).filter(([, state]) => state.started && !state.cleared);
+    const begun = lessonsBegunIn(sandbox.id);
     return begun.length > 0 && !isLesson ? `They include your work in ${counted(begun.length, 'lesson')}.` : '';
   }
 

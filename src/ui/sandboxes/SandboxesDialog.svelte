@@ -1,7 +1,7 @@
 <!-- Lists the sandboxes, creates one, or opens a file. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { createSandbox } from '../../cluster/storage/index.ts';
+  import { createSandbox } from '../../cluster/storage/operations.ts';
   import Dialog from '../common/Dialog.svelte';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';

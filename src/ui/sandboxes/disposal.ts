@@ -1,5 +1,4 @@
-import { replaySlot } from '../../cluster/storage/sandboxes/kinds.ts';
-import type { Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { replaySlot, type Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { isPractice, parsePaperId } from '../../lessons/exams/paper-id.ts';
 
 /** When a disposable sandbox is replaced. */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { notStarted } from '../../cluster/learner/progress.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { checksum } from '../../lib/encoding/checksum.ts';
 import type { Features } from '../state/features.ts';
@@ -12,6 +13,8 @@ afterEach(() => {
   vi.resetModules();
 });
 
+const storage = () => import('../../cluster/storage/index.ts');
+
 async function editProgram(): Promise<void> {
   const { updateProgram } = await import('../../cluster/storage/learner/programs.ts');
   await updateProgram('operator', ({ versions }) =>
@@ -21,8 +24,8 @@ async function editProgram(): Promise<void> {
 
 test.each<[string, (names: string[], starter: Uint8Array) => unknown]>([
   ['an assignment program', editProgram],
-  ['lesson progress', () => localStorage.setItem('drydock/lesson/pods', '{}')],
-  ['an exam result', () => localStorage.setItem('drydock/exam-results/a', '{}')],
+  ['lesson progress', async () => (await storage()).lessonProgress.add('pods', notStarted)],
+  ['an exam result', async () => (await storage()).examResults.set('a', {})],
   ['a file', (names) => names.push('notes.txt')],
   ['an edited starter file', (_, starter) => starter.fill(1)],
 ])('persistent storage is requested only once there is %s, and a refusal is shown', async (_, work) => {
@@ -30,7 +33,7 @@ test.each<[string, (names: string[], starter: Uint8Array) => unknown]>([
   Object.assign(navigator, { storage: { persisted: async () => false, persist } });
   const { protectOwnWork } = await import('./own-work.ts');
   const [names, bytes] = [['starter.txt'], new Uint8Array(1)];
-  localStorage.setItem('drydock/files/course', JSON.stringify({ 'starter.txt': checksum(bytes) }));
+  (await storage()).writeStored('files/course', { 'starter.txt': checksum(bytes) });
   const page = { connection: {}, files: { names, get: () => ({ bytes }) } } as unknown as Features;
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   const protecting = protectOwnWork(page);

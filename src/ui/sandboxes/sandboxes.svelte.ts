@@ -1,24 +1,19 @@
 // The list of sandboxes as reactive state, and navigation between them.
 
 import { createSubscriber } from 'svelte/reactivity';
-import { isLessonSandbox } from '../../cluster/storage/sandboxes/kinds.ts';
+import { isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
 import {
   currentSandbox,
-  listEvents,
   listSandboxes,
-  type Sandbox,
+  loadPage,
   sandboxUrl,
   switchSandbox,
-} from '../../cluster/storage/sandboxes/list.ts';
-import { overflowState, syncOverflow } from '../../cluster/storage/site/overflow.ts';
+  unsaved,
+  watchSandboxes,
+} from '../../cluster/storage/index.ts';
 import type { Features } from '../state/features.ts';
 
-const subscribe = createSubscriber((notify) => {
-  const listening = new AbortController();
-  addEventListener('storage', notify, { signal: listening.signal });
-  listEvents.addEventListener('change', notify, { signal: listening.signal });
-  return () => listening.abort();
-});
+const subscribe = createSubscriber(watchSandboxes);
 
 export const sandboxes = {
   /** The current one first, even if storage is blocked; then the most recently opened. */
@@ -42,13 +37,13 @@ export const sandboxes = {
 
 /** Rejects if edits cannot be stored and the user chooses to stay. */
 export async function prepareToLeave(files: Features['files']): Promise<void> {
-  await Promise.all([files.flush(), syncOverflow()]);
+  await files.flush();
   const warning = 'Your latest edits may not be stored, and would then be lost. Leave this sandbox anyway?';
   if (files.storageFailed && !confirm(warning)) throw new Error('download the unsaved files from the editor first');
-  if (overflowState() === 'unsaved' && !confirm('Your latest progress is not stored, and would be lost. Leave anyway?'))
+  if (!(await unsaved.flush()) && !confirm('Your latest progress is not stored, and would be lost. Leave anyway?'))
     throw new Error('back up your progress first');
   // A node that cannot flush its volumes must not keep the user here.
-  await import('../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+  await import('../../cluster/storage/operations.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
 }
 
 /** Stores pending edits, then loads the page with another sandbox, or with the home sandbox. */
@@ -61,6 +56,6 @@ export async function leaveFor(
   await prepareToLeave(files);
   if (isCancelled?.()) return;
   // An embedded page changes neither what new tabs open nor the history of its host.
-  if (id && window !== top) location.replace(sandboxUrl(id, hash));
-  else switchSandbox(id, hash, replace);
+  if (id && window !== top) await loadPage(sandboxUrl(id, hash), true);
+  else await switchSandbox(id, hash, replace);
 }

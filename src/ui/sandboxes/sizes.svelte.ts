@@ -1,8 +1,8 @@
 // The sizes of sandboxes as reactive state. Each is measured once.
 
 import { SvelteMap } from 'svelte/reactivity';
-import { sizeOfSandbox } from '../../cluster/storage/index.ts';
-import type { Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
+import { sizeOfSandbox } from '../../cluster/storage/operations.ts';
 import { Serial } from '../../lib/async/serial.ts';
 import { formatSize } from '../../lib/encoding/bytes.ts';
 

@@ -1,10 +1,7 @@
 <!-- Describes a link, file or fork. After confirmation, stores it as a new sandbox and switches to that. -->
 <script lang="ts">
-  import { importSandbox, NoSpaceError } from '../../cluster/storage/index.ts';
-  import { examResultsData, newResultsInFile, resultsInFile } from '../../cluster/storage/learner/exam-results.ts';
-  import { lessonsIn } from '../../cluster/storage/learner/imported-lessons.ts';
-  import { closeLessonIn, countNewProgress, mergeProgress } from '../../cluster/storage/learner/progress.ts';
-  import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+  import { currentSandbox, removeStored } from '../../cluster/storage/index.ts';
+  import { addFileData, countNew, importSandbox, NoSpaceError } from '../../cluster/storage/operations.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { maxTitleLength } from '../sandboxes/format.ts';
@@ -24,7 +21,7 @@
     file,
     origin,
     source,
-    settings,
+    data,
     hasExam,
     hasLesson,
     note,
@@ -33,13 +30,12 @@
     omissions,
     title: suggested,
   } = offer;
-  const newProgress = countNewProgress(settings);
-  const importedLessons = lessonsIn(settings).length;
+  const { lessons: newProgress, examResults: newResults } = countNew(data);
+  const importedLessons = data.importedLessons.length;
   let title = $state(suggested);
   let withProgress = $state(false);
   /** Becomes false if storing them failed, so that a retry opens the sandbox without them. */
   let withLessons = true;
-  const newResults = newResultsInFile(settings).length;
   let withResults = $state(newResults === 0);
   /** Set once the sandbox is stored, so that a retry does not create another. */
   let createdId: string | undefined;
@@ -67,10 +63,16 @@
         sandboxes.all.find((each) => each.id === createdId) ??
         (await operation.transfer((options) => importSandbox(file, { ...options, ...details })));
       createdId = id;
-      if ((newProgress > 0 || hasLesson) && !withProgress) closeLessonIn(id);
+      // Its open lesson would pass the author's solved tasks at once.
+      if ((newProgress > 0 || hasLesson) && !withProgress) removeStored('lesson-open', id);
       try {
-        if (withResults) await examResultsData.merge(Object.fromEntries(resultsInFile(settings)), () => undefined);
-        if (withLessons || withProgress) await mergeProgress(settings, id, { lessonsOnly: !withProgress });
+        const { lessons, reviews, settings, examResults } = data;
+        const wanted = {
+          ...((withLessons || withProgress) && { importedLessons: data.importedLessons }),
+          ...(withProgress && { lessons, reviews, settings }),
+          ...(withResults && { examResults }),
+        };
+        await addFileData(wanted, id);
       } catch {
         withLessons = false;
         withProgress = false;

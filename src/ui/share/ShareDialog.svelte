@@ -7,10 +7,10 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
-  import { packSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-  import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-  import { packSharedCopy } from '../../cluster/storage/sandbox-file/shared-data.ts';
-  import { currentSandbox, sandboxUrl } from '../../cluster/storage/sandboxes/list.ts';
+  import { packSandbox } from '../../cluster/sandbox/sandbox-file.ts';
+  import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
+  import { currentSandbox, sandboxUrl } from '../../cluster/storage/index.ts';
+  import { packSharedCopy } from '../../cluster/storage/operations.ts';
   import { Serial } from '../../lib/async/serial.ts';
   import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';

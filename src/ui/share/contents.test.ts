@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { SandboxContent } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
+import type { SandboxContent } from '../../cluster/sandbox/sandbox-file.ts';
 import { omissionsOf } from './contents.ts';
 
 const sitting = { 'drydock/exam-sitting': '{"began":1,"tasks":["a"],"flagged":[]}' };
-const results = { 'drydock/exam-results': '{}' };
+const results = { 'drydock/exam-results': '{"a":{"paper":"exam/ckad/b"}}' };
 
 test.each<[string, Partial<SandboxContent>, RegExp[]]>([
   ['a paper', { owner: 'exam/ckad/a', kept: { ...sitting, ...results } }, []],

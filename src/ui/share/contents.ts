@@ -1,13 +1,13 @@
 // Describes what opening a sandbox will do, without running any of it.
 
 import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
-import { resultsInFile, resultsSetting } from '../../cluster/storage/learner/exam-results.ts';
-import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
-import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
-import { sizeOfDisks } from '../../cluster/storage/sandbox-file/process-disks.ts';
-import { type SandboxContent, sizeOfData } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-import type { DataIndex, FaultState, SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { lessonStatesIn } from '../../cluster/learner/lesson-state.ts';
+import { sittingIn } from '../../cluster/learner/sitting.ts';
+import { sizeOfDisks } from '../../cluster/sandbox/disk-index.ts';
+import { type SandboxContent, sizeOfData } from '../../cluster/sandbox/sandbox-file.ts';
+import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
+import type { DataIndex, FaultState, SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
+import { learnerDataOf } from '../../cluster/storage/operations.ts';
 import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
 import { nameOf as editorNameOf } from '../../files/path.ts';
@@ -66,7 +66,9 @@ function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
   if (!('kept' in sandbox)) return ['Lesson progress, imported lessons, exam papers and results.'];
   const sitting = sittingIn(sandbox);
   const omitted: string[] = [];
-  if (!(resultsSetting in sandbox.kept)) omitted.push('Exam results, and progress in other lessons.');
+  const { examResults, lessons } = learnerDataOf(sandbox.kept);
+  if (Object.keys({ ...examResults, ...lessons }).length === 0)
+    omitted.push('Exam results, and progress in other lessons.');
   if (sitting?.isMarked === false && !sitting.paper) {
     omitted.push(
       'Its unfinished exam paper, which cannot be marked here. Save the file again with this version of Drydock.',
@@ -85,7 +87,7 @@ function omittedWork(sandbox: SandboxContent | SandboxRecipe): string[] {
 function contentsOfExams(content: SandboxContent): string[] {
   const sitting = sittingIn(content);
   const paper = sitting?.isMarked === false ? parsePaperId(sitting.paper) : undefined;
-  const results = resultsInFile(content.kept).length;
+  const results = Object.keys(learnerDataOf(content.kept).examResults).length;
   const sentences: string[] = [];
   if (paper) {
     const timer = isPractice(paper) ? '' : ' Its timer has kept running: if the time is up, it is marked at once.';

@@ -2,8 +2,8 @@
 //
 // Invariant: `items` is read from the finished copy, so an item is included exactly if the copy holds it.
 
-import { withEntries } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { withEntries } from '../../cluster/sandbox/sandbox-files.ts';
+import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import type { LoadedImage } from '../../image-store/blob-cache.ts';
 import { changeCause } from '../../kubectl/cli/record.ts';
 import { idOf } from '../../kubectl/export/changes.ts';

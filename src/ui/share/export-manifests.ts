@@ -11,7 +11,7 @@ export async function exportManifests(
 ): Promise<ExportedManifests | undefined> {
   const [kubectlModule, { loadedImages }] = await Promise.all([
     page.commands.loadKubectl(),
-    import('../../cluster/storage/load-image.ts'),
+    import('../../cluster/browser/load-image.ts'),
   ]);
   const io = { ...page.commands.kubectlIo(fetch), stdout: () => {}, stderr: () => {} };
   const exported = await kubectlModule.exportManifests(io, await loadedImages());

@@ -1,6 +1,6 @@
 // Reads injected faults from the history, as far as the other cluster can have them.
 
-import type { FaultState } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { FaultState } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { describeFaults } from './contents.ts';
 import type { HistorySource } from './steps.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { packSandbox, unpackSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
+import { packSandbox, unpackSandbox } from '../../cluster/sandbox/sandbox-file.ts';
+import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
 import { FileTree } from '../../files/file-tree.ts';
 import { dirname, lessonStash, nameOf, pathOf } from '../../files/path.ts';
 import { assembleCopy } from './copy.ts';

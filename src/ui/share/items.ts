@@ -1,7 +1,7 @@
 // Lists what a copy holds, by reading its recipe as the recipient will, and what it could hold too.
 
-import { entriesOf } from '../../cluster/storage/sandbox-file/sandbox-files.ts';
-import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
+import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { familiarName } from '../../dockerd/api.ts';
 import { idOf } from '../../kubectl/export/changes.ts';
 import type { KubeObject } from '../../kubectl/object.ts';

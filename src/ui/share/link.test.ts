@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
-import { packSandbox, unpackSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import type { SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { packSandbox, unpackSandbox } from '../../cluster/sandbox/sandbox-file.ts';
+import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { contentsOf, omissionsOf } from './contents.ts';
 import { linkTo, sandboxIn } from './link.ts';
 import { readOffer } from './offer.ts';

@@ -2,12 +2,12 @@
 
 import { listedAddons } from '../../addons/registry.ts';
 import { type ClusterConfig, faultTargets, shareableConfig } from '../../cluster/config/config.ts';
-import { maxActions } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { listStoredData } from '../../cluster/storage/sandbox-file/shared-data.ts';
-import type { StoredSeed } from '../../cluster/storage/sandboxes/stored-config.ts';
+import { maxActions } from '../../cluster/sandbox/sandbox-recipe.ts';
+import type { StoredSeed } from '../../cluster/sandbox/stored-config.ts';
+import { readStored } from '../../cluster/storage/index.ts';
+import { listStoredData } from '../../cluster/storage/operations.ts';
 import { rewindOf } from '../rewind/rewind.svelte.ts';
 import type { Features } from '../state/features.ts';
-import { readStored } from '../state/local-storage.ts';
 import { withCurrentAddons } from './addons.ts';
 import type { Material } from './copy.ts';
 import { offeredFiles } from './files.ts';

@@ -1,10 +1,11 @@
 // Reads a link, file or fork for the dialog that confirms it. Nothing is stored or run.
 
-import { lessonStatesIn } from '../../cluster/storage/learner/progress-record.ts';
-import { sittingIn } from '../../cluster/storage/learner/sitting.ts';
-import { type SandboxContent, unpackSandbox } from '../../cluster/storage/sandbox-file/sandbox-file.ts';
-import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { lessonStatesIn } from '../../cluster/learner/lesson-state.ts';
+import { sittingIn } from '../../cluster/learner/sitting.ts';
+import { type SandboxContent, unpackSandbox } from '../../cluster/sandbox/sandbox-file.ts';
+import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
+import { currentSandbox } from '../../cluster/storage/index.ts';
+import { type LearnerData, learnerDataOf } from '../../cluster/storage/operations.ts';
 import { hexOf } from '../../lib/encoding/bytes.ts';
 import { titleFrom } from '../sandboxes/format.ts';
 import { contentsOf, mainObjectOf, manifestsOf, type Origin, omissionsOf } from './contents.ts';
@@ -16,8 +17,8 @@ export interface Offer {
   title: string;
   /** A link's digest, by which the sandboxes made from it are found. */
   source: string | undefined;
-  /** The settings of a saved file. Earlier releases added the learner's progress and exam results to them. */
-  settings: SandboxContent['kept'];
+  /** The learner's data in a saved file. */
+  data: LearnerData;
   /** Whether it is a saved file with an exam that is not marked yet. */
   hasExam: boolean;
   /** Whether it is a saved file in which a lesson has begun. */
@@ -61,7 +62,7 @@ export async function readOffer(file: Blob, origin: Origin): Promise<Offer> {
     origin,
     title: titleFrom(titleOf(content, file, origin)) || 'Shared cluster',
     source: digest ? hexOf(new Uint8Array(digest, 0, digestBytes)) : undefined,
-    settings,
+    data: learnerDataOf(settings),
     hasLesson: !sitting && lessonStatesIn(settings).some(([, { started }]) => started),
     hasExam: Boolean(sitting?.paper && !sitting.isMarked),
     note: 'note' in content ? content.note : '',

@@ -5,7 +5,7 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { fetchAt } from '../../client/rest/at-revision.ts';
-import { type FaultState, maxActions } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { type FaultState, maxActions } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { StateDiffer } from '../../kubectl/export/changes.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { elapsedSince } from '../../lib/async/date-steps.ts';

@@ -10,7 +10,7 @@ import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
-import type { Action, FaultState, RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { Action, FaultState, RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { loadModule } from '../../env/load-module.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { KubeObject } from '../../kubectl/object.ts';

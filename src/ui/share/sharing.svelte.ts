@@ -1,13 +1,13 @@
 // State for opening sandboxes, including the setup that continues after the page reloads.
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { isBackup } from '../../cluster/storage/backup/magic.ts';
-import type { RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { isBackup } from '../../cluster/sandbox/backup-magic.ts';
+import type { RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
+import { readStored, removeStored, writeStored } from '../../cluster/storage/index.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
-import { readStored, removeStored, writeStored } from '../state/local-storage.ts';
 import type { Origin } from './contents.ts';
 import { removeLinkFromUrl, sandboxIn } from './link.ts';
 import type { Offer } from './offer.ts';

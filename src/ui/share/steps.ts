@@ -1,6 +1,6 @@
 // The steps that recreate a cluster, while they are still objects that can be listed and left out.
 
-import type { Action, RecipeSteps } from '../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { Action, RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { type Changes, stateOf } from '../../kubectl/export/changes.ts';
 import { textOf } from '../../kubectl/export/objects.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';

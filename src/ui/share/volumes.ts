@@ -3,7 +3,7 @@
 import type { PersistentVolume } from '../../api/generated/types.ts';
 import { diskNameOf, isBuiltInDriver, localPathProvisioner } from '../../client/component-helpers/disk-driver.ts';
 import { volumeAnnotations } from '../../client/index.ts';
-import type { StoredData } from '../../cluster/storage/sandbox-file/shared-data.ts';
+import type { StoredData } from '../../cluster/storage/operations.ts';
 import { idOf, type State } from '../../kubectl/export/changes.ts';
 import { inCreationOrder, withoutServerFields } from '../../kubectl/export/objects.ts';
 import type { KubeObject } from '../../kubectl/object.ts';

@@ -2,9 +2,7 @@
 
 import { createSubscriber } from 'svelte/reactivity';
 import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-import { readSetting } from '../../cluster/storage/sandboxes/settings.ts';
-import { mayRunDotfiles } from '../../cluster/storage/sandboxes/trust.ts';
+import { currentSandbox, mayRunDotfiles, readStored, writeStored } from '../../cluster/storage/index.ts';
 import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
 import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../shell/command.ts';
@@ -13,7 +11,6 @@ import type { Features } from './features.ts';
 import { isFigure } from './figure-mode.ts';
 import type { openInternet, Requester } from './internet.ts';
 import { collect, type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
-import { readStored, writeStored } from './local-storage.ts';
 import { pause } from './page-time.ts';
 import { isViewId } from './view-ids.ts';
 
@@ -117,7 +114,7 @@ export class Commands {
       ...this.kubectlIo(),
       loginNode: currentSandbox.loginNode,
       inScenario: Boolean(currentSandbox.loginNode),
-      ignoresDotfiles: isFigure || !mayRunDotfiles(currentSandbox, readSetting),
+      ignoresDotfiles: isFigure || !mayRunDotfiles(currentSandbox),
       nodeRestart,
       inExam: examMode.on,
       offerPreset: () => {

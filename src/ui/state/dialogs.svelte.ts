@@ -3,6 +3,7 @@
 export class Dialogs {
   sandboxOpen = $state(false);
   backupOpen = $state(false);
+  learner = $state<'choose' | 'erase'>();
   /** Without a file, the dialog asks for one. */
   restore = $state.raw<{ file?: Blob } | undefined>();
   addonsOpen = $state(false);
@@ -12,4 +13,11 @@ export class Dialogs {
   whatIfOpen = $state(false);
   /** A sandbox file or backup awaiting confirmation. */
   offeredFile = $state.raw<Blob | undefined>();
+
+  /** Not counting an offered file, whose dialog comes with incoming links. */
+  get isAnyOpen(): boolean {
+    const ofStorage = [this.sandboxOpen, this.backupOpen, this.restore, this.learner];
+    const ofCluster = [this.addonsOpen, this.kubeadmOpen, this.racksOpen, this.shareOpen, this.whatIfOpen];
+    return [...ofStorage, ...ofCluster].some(Boolean);
+  }
 }

@@ -1,7 +1,7 @@
 // Whether the page is a live figure (`?figure`), which must not even read the visitor's storage.
 //
-// Several modules read settings when they are imported, so src/page.ts imports this one first. They then behave as in a
-// browser that blocks storage.
+// A figure never opens the learner's database. src/page.ts imports this module first, so that Web Storage behaves as in a
+// browser that blocks it.
 
 export const isFigure = new URLSearchParams(globalThis.location?.search).has('figure');
 

@@ -1,16 +1,19 @@
 // What a sandbox may contact. `fetch` is a mock, so these tests use no network.
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Sandbox } from '../../cluster/storage/sandboxes/list.ts';
+import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { RegistryClient } from '../../image-store/registry-client.ts';
 import type { Requester } from './internet.ts';
+
+let storage: typeof import('../../cluster/storage/index.ts') | undefined;
 
 beforeEach(() => {
   stubBrowser();
   vi.stubGlobal('location', new URL('https://page.test/'));
 });
-afterEach(() => {
+afterEach(async () => {
+  await storage?.unsaved.flush();
   vi.unstubAllGlobals();
   vi.resetModules();
 });
@@ -20,9 +23,12 @@ async function openPage(
   marks: Partial<Sandbox>,
   { hasServer = true, ...requester }: Requester & { hasServer?: boolean } = {},
 ) {
+  await storage?.unsaved.flush();
   vi.resetModules();
-  Object.assign((await import('../../cluster/storage/sandboxes/list.ts')).currentSandbox, marks);
-  const { hostApprovals } = await import('../../cluster/storage/sandboxes/host-approvals.ts');
+  await (await import('../../cluster/storage/testing/page.ts')).openPage();
+  storage = await import('../../cluster/storage/index.ts');
+  Object.assign(storage.currentSandbox, marks);
+  const { hostApprovals } = await import('../../cluster/browser/host-approvals.ts');
   const page = { hostApprovals, respond: (_url: URL, _headers: Headers) => new Response('{}') };
   const fetch = vi.fn(async (input: string | URL, init: RequestInit = {}) => {
     const url = new URL(input, location.href);
@@ -95,8 +101,8 @@ test('a denied host stays blocked when its URL is typed', async () => {
 });
 
 test("a scenario in someone else's backup gets only the usual registries without a question", async () => {
-  localStorage.setItem('drydock/foreign', 'true');
   const { hostApprovals } = await openPage({ ...scenario, ...foreign });
+  storage!.writeStored('foreign', true);
   expect(await hostApprovals.decide('https://ann.github.io/a', true)).toBeUndefined();
 });
 

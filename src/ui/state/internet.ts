@@ -1,9 +1,8 @@
 // How commands reach the internet. In a sandbox of other people's content, a host needs the reader's approval unless the
 // reader has typed it.
 
-import { hostApprovals } from '../../cluster/storage/sandboxes/host-approvals.ts';
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-import { needsHostApproval } from '../../cluster/storage/sandboxes/trust.ts';
+import { hostApprovals } from '../../cluster/browser/host-approvals.ts';
+import { currentSandbox, needsHostApproval } from '../../cluster/storage/index.ts';
 import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import type { OnApprovalWait } from '../../lib/http/restricted-egress.ts';
 import { fetchAdmitted, fetchExternal } from './fetch-external.ts';

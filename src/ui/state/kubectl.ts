@@ -7,6 +7,7 @@ import { dilatedClock } from '../../env/dilation/clock.ts';
 import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { TimeSync } from '../../lib/async/date-steps.ts';
+import type { CommandHistory } from '../../shell/builtins/history.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import type { Shell } from '../../shell/shell.ts';
 
@@ -18,7 +19,7 @@ export interface KubectlModule {
   /** Exports user-created objects and their prerequisites. `loaded` lists images imported from files. */
   exportManifests(io: KubectlIo, loaded: readonly string[]): Promise<ExportedManifests>;
   /** Opens a stateful shell. `words` are extra commands that print text. */
-  openShell(words?: Record<string, () => string>): Promise<ShellModule>;
+  openShell(history?: CommandHistory): Promise<ShellModule>;
 }
 
 /** What src/shell offers. */

@@ -1,8 +1,8 @@
-// Pane sizes, visible panes and the theme. Stored in localStorage.
+// Pane sizes, visible panes and the theme.
 
 import { MediaQuery } from 'svelte/reactivity';
+import { readLayout, writeLayout } from '../../cluster/storage/index.ts';
 import { isFigure } from './figure-mode.ts';
-import { readStored, writeStored } from './local-storage.ts';
 import { type Part, partsIn, viewIn } from './parts.ts';
 import type { ViewId } from './view-ids.ts';
 
@@ -124,7 +124,7 @@ export class Layout {
   readonly window: boolean;
 
   constructor(query = location.search) {
-    Object.assign(this, { ...initial, ...readStored<Partial<Stored>>('layout', {}) });
+    Object.assign(this, { ...initial, ...readLayout() });
     if (this.bench === formerDefaultBench) this.bench = undefined;
     this.window = !isFigure && new URLSearchParams(query).has('window');
     this.parts = partsIn(query).filter((part) => !this.window || part !== 'timeline');
@@ -166,7 +166,7 @@ export class Layout {
   save(): void {
     if (!this.whole) return;
     const { left, bench, lessonWidth, inspector, tab, theme, size, lessonOpen, allControls, singleKeys } = this;
-    writeStored('layout', {
+    writeLayout({
       left,
       bench,
       lessonWidth,

@@ -1,8 +1,8 @@
 // The namespaces whose objects the views show.
 
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
+import { readStored, writeStored } from '../../cluster/storage/index.ts';
 import type { Layout } from './layout.svelte.ts';
-import { readStored, writeStored } from './local-storage.ts';
 
 export class NamespaceFilter {
   /** A namespace, '*' for all, or '' for all except system namespaces. */

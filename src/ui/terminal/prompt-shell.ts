@@ -1,13 +1,13 @@
 // The shell (src/shell) behind a prompt, loaded on first use, and the node and directory that it is in.
 
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox } from '../../cluster/storage/index.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import type { Features } from '../state/features.ts';
 import type { ShellModule } from '../state/kubectl.ts';
 import type { Prompt } from './line-editor.ts';
 import { withRestartHint } from './restart-hint.ts';
 import { grey } from './sessions.ts';
-import { typedAliases } from './shell-profile.ts';
+import { clearHistory, typedAliases } from './shell-profile.ts';
 import { withSpaceHint } from './space-hint.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files'>;
@@ -16,14 +16,14 @@ const blue = (text: string) => `\x1b[38;5;75m${text}\x1b[0m`;
 
 export class PromptShell {
   readonly #page: Dependencies;
-  readonly #history: readonly string[];
+  readonly #history: string[];
   readonly #node: string | undefined;
   #loading: Promise<ShellModule> | undefined;
   #shell: ShellModule['shell'] | undefined;
   #location: { host: string | undefined; folder: string };
 
   /** With `node`, it stays logged in to that node. */
-  constructor(page: Dependencies, history: readonly string[], node?: string) {
+  constructor(page: Dependencies, history: string[], node?: string) {
     this.#page = page;
     this.#history = history;
     this.#node = node;
@@ -53,8 +53,14 @@ export class PromptShell {
   }
 
   load(): Promise<ShellModule> {
-    const history = () => this.#history.map((each, i) => `${String(i + 1).padStart(5)}  ${each}\n`).join('');
-    this.#loading ??= this.#page.commands.loadKubectl().then((kubectl) => kubectl.openShell({ history }));
+    const history = {
+      entries: this.#history,
+      clear: () => {
+        this.#history.length = 0;
+        clearHistory();
+      },
+    };
+    this.#loading ??= this.#page.commands.loadKubectl().then((kubectl) => kubectl.openShell(history));
     return this.#loading;
   }
 

@@ -1,6 +1,6 @@
 // The terminal's prompt: a line editor in front of the shell. Keys go to the running command, or else to the editor.
 
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox } from '../../cluster/storage/index.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { approvalWaitMessage } from '../../lib/http/restricted-egress.ts';

@@ -1,62 +1,71 @@
 // The command history and the typed aliases, which follow the learner from sandbox to sandbox.
 
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
-import { getsLearnerProfile } from '../../cluster/storage/sandboxes/trust.ts';
-import { isObject } from '../../lib/is-object.ts';
+import {
+  currentSandbox,
+  getsLearnerProfile,
+  learnerSettings,
+  listSandboxes,
+  readStored,
+  removeStored,
+  writeStored,
+} from '../../cluster/storage/index.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { readStored, writeStored } from '../state/local-storage.ts';
 import { maxHistory } from './line-editor.ts';
 
-/** The commands that were typed in this sandbox. */
+/** A sandbox's setting: the commands that were typed in it. */
 const sandboxHistoryKey = 'history';
-const historyKey = 'shell-history';
-const aliasesKey = 'shell-aliases';
-/** The size limit of a stored history, in characters. localStorage is small, and a pasted script is one entry. */
+/** The size limit of a stored history, in characters. A pasted script is one entry. */
 const maxHistoryLength = 200_000;
 
 const isIsolatedSandbox = () => !getsLearnerProfile(currentSandbox);
 
-function readHistory(key: string): string[] {
-  const stored = readStored<unknown>(key, []);
+function sandboxHistory(): string[] {
+  const stored = readStored<unknown>(sandboxHistoryKey, []);
   return Array.isArray(stored) ? stored.filter((entry) => typeof entry === 'string') : [];
 }
 
-function append(key: string, entries: readonly string[]): void {
-  const all = [...readHistory(key), ...entries].slice(-maxHistory);
+const learnerHistory = () => learnerSettings.get('shell-history') ?? [];
+
+function withCommand(history: readonly string[], command: string): string[] {
+  const all = [...history, ...(history.at(-1) === command ? [] : [command])].slice(-maxHistory);
   let length = all.reduce((sum, entry) => sum + entry.length, 0);
   while (length > maxHistoryLength) length -= all.shift()?.length ?? 0;
-  writeStored(key, all);
+  return all;
 }
 
 /** The commands that only this sandbox has, followed by the learner's history. */
 export function loadHistory(): string[] {
-  const own = readHistory(sandboxHistoryKey);
+  const own = sandboxHistory();
   if (isIsolatedSandbox()) return own;
-  // Earlier releases stored only the sandbox's history.
-  if (own.length > 0 && readHistory(historyKey).length === 0) append(historyKey, own);
-  const shared = readHistory(historyKey);
+  const shared = learnerHistory();
   const known = new Set(shared);
   return [...own.filter((entry) => !known.has(entry)), ...shared].slice(-maxHistory);
 }
 
 /** Stores a command, which may have several lines. A very long one must not displace the rest. */
 export function recordCommand(command: string): void {
-  for (const key of isIsolatedSandbox() ? [sandboxHistoryKey] : [sandboxHistoryKey, historyKey])
-    if (command.length < maxHistoryLength / 4 && readHistory(key).at(-1) !== command) append(key, [command]);
+  if (command.length >= maxHistoryLength / 4) return;
+  writeStored(sandboxHistoryKey, withCommand(sandboxHistory(), command));
+  if (!isIsolatedSandbox()) learnerSettings.set('shell-history', withCommand(learnerHistory(), command));
 }
 
-function loadAliases(): Map<string, string> {
-  const stored = isIsolatedSandbox() ? {} : readStored<unknown>(aliasesKey, {});
-  const entries = Object.entries(isObject(stored) ? stored : {});
-  return new Map(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
+/** Deletes the history of all the learner's sandboxes. A sandbox with a history of its own deletes only that. */
+export function clearHistory(): void {
+  removeStored(sandboxHistoryKey);
+  if (isIsolatedSandbox()) return;
+  learnerSettings.set('shell-history', []);
+  for (const { id } of listSandboxes()) removeStored(sandboxHistoryKey, id);
 }
+
+const loadAliases = () =>
+  new Map(Object.entries(isIsolatedSandbox() ? {} : (learnerSettings.get('shell-aliases') ?? {})));
 
 function storeAlias(name: string, value: string | undefined): void {
   if (isIsolatedSandbox()) return;
   const aliases = loadAliases();
   if (value === undefined) aliases.delete(name);
   else aliases.set(name, value);
-  writeStored(aliasesKey, Object.fromEntries(aliases));
+  learnerSettings.set('shell-aliases', Object.fromEntries(aliases));
 }
 
 export const typedAliases: NonNullable<ShellIo['typedAliases']> = { load: loadAliases, store: storeAlias };

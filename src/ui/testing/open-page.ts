@@ -3,6 +3,9 @@
 import { expect } from 'vitest';
 import { page } from 'vitest/browser';
 import { render } from 'vitest-browser-svelte';
+import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { closePage } from '../../cluster/storage/testing/close-page.ts';
+import { addEntry } from '../../cluster/storage/testing/entries.ts';
 import App from '../app/App.svelte';
 import '../design/base.css';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
@@ -30,6 +33,8 @@ interface PageOptions {
 /** Renders the whole page. */
 export async function openPage(options: PageOptions = {}) {
   localStorage.clear();
+  closePage();
+  addEntry(currentSandbox.id, currentSandbox);
   const cluster = new FakeCluster(options.delay ?? 5, options.config);
   const runKubectl = options.kubectl ?? (async () => 0);
   const kubectlModule: KubectlModule = {

@@ -5,6 +5,9 @@ import { mount, unmount } from 'svelte';
 import { expect, vi } from 'vitest';
 import { startWorkerCluster } from '../../cluster/browser/worker-cluster.ts';
 import { defaultClusterConfig, type NodeConfig } from '../../cluster/config/config.ts';
+import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { closePage } from '../../cluster/storage/testing/close-page.ts';
+import { addEntry } from '../../cluster/storage/testing/entries.ts';
 import App from '../app/App.svelte';
 import '../design/base.css';
 import { Workspace } from '../app/workspace.ts';
@@ -18,6 +21,8 @@ export const startTimeoutMs = 240_000;
 /** Resolves when pods can be created and scheduled. Call it in `beforeAll`, and `close` in `afterAll`. */
 export async function openRealPage({ nodes = 2, etcd = 1 } = {}) {
   localStorage.clear();
+  closePage();
+  addEntry(currentSandbox.id, currentSandbox);
   const cluster = startWorkerCluster({
     ...defaultClusterConfig,
     name: `test-${crypto.randomUUID()}`,

@@ -1,5 +1,6 @@
 <!-- The pending steps of a paused cluster, each with a button that runs it. -->
 <script lang="ts">
+  import { learnerSettings } from '../../cluster/storage/index.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
   import { describeCache, describeQueue } from '../../explain/narrate/queue-and-cache.ts';
@@ -8,7 +9,6 @@
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';
-  import { readStored, writeStored } from '../state/local-storage.ts';
   import BreakpointControls from './BreakpointControls.svelte';
   import { familyOf, gateMeaning, sourceName, withDisplayNames } from './components.ts';
   import { dueFor } from './due.ts';
@@ -17,7 +17,7 @@
 
   const { breakpoints, connection, layout, lists, namespaceFilter, stepping, timeline } = useFeatures();
   const waiting = $derived(stepping.conductor.waiting);
-  let predicting = $state(readStored('stepping-predict', readStored('predict', false)));
+  let predicting = $state(learnerSettings.get('stepping-predict') ?? false);
   /** The next step is hidden until the user has made a prediction. */
   let asking = $state(false);
   const hidden = $derived(predicting && asking);
@@ -84,7 +84,7 @@
         <input
           type="checkbox"
           bind:checked={predicting}
-          onchange={() => writeStored('stepping-predict', predicting)}
+          onchange={() => learnerSettings.set('stepping-predict', predicting)}
         />Predict first
       </label>
       <label class="every" title="Stop at intermediate steps as well as decisions">

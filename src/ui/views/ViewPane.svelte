@@ -1,7 +1,7 @@
 <!-- The cluster pane: its toolbar and the current view. -->
 <script lang="ts">
+  import { learnerSettings } from '../../cluster/storage/index.ts';
   import { useFeatures } from '../state/features.ts';
-  import { readStored, writeStored } from '../state/local-storage.ts';
   import CurrentView from './CurrentView.svelte';
   import { DiagramControls } from './cluster/diagram-controls.svelte.ts';
   import Toolbar from './Toolbar.svelte';
@@ -12,10 +12,10 @@
   // On a phone the inspector covers the view, which must keep its state until the user returns.
   const mounted = $derived(visible || (layout.narrow && layout.pane === 'picture'));
 
-  let asText = $state(readStored('picture-as-text', false));
+  let asText = $state(learnerSettings.get('picture-as-text') ?? false);
   function showAsText(wanted: boolean) {
     asText = wanted;
-    writeStored('picture-as-text', asText);
+    learnerSettings.set('picture-as-text', asText);
   }
 </script>
 

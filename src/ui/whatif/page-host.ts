@@ -1,7 +1,7 @@
 // The page's `WhatIfHost`, which its terminals and its dialog share.
 
 import { createSubscriber } from 'svelte/reactivity';
-import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox } from '../../cluster/storage/index.ts';
 import type { OpenedReplay, ReplayRequest, Run, WhatIfHost } from '../../whatif/host.ts';
 import type { Features } from '../state/features.ts';
 import { isFigure } from '../state/figure-mode.ts';

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { whatIfDiskOf } from '../../cluster/storage/names.ts';
-import { databasesOf } from '../../cluster/storage/stores.ts';
+import { deleteSandbox } from '../../cluster/storage/sandboxes/delete.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
+import { addEntry } from '../../cluster/storage/testing/entries.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { readStoredRun, storeRun } from './stored-run.ts';
 import { down, runOf, webService } from './testing/runs.ts';
@@ -18,9 +19,10 @@ test('a run is stored in a database that is deleted with its sandbox', async () 
   expect(await storeRun('sandbox-1', run)).toBe(true);
   expect(await readStoredRun('sandbox-1')).toEqual(run);
   expect(await readStoredRun('sandbox-2')).toBeUndefined();
-  const databases = await indexedDB.databases();
-  expect(databases).toHaveLength(1);
-  expect(databasesOf('sandbox-1')).toContain(databases[0]?.name);
+  expect(await indexedDB.databases()).toHaveLength(1);
+  addEntry('sandbox-1');
+  await deleteSandbox('sandbox-1');
+  expect(await indexedDB.databases()).toEqual([]);
 });
 
 test.each(['{', 'null', JSON.stringify({ format: 2, run })])('the record %.14s reads as no run', async (text) => {

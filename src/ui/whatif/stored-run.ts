@@ -1,6 +1,6 @@
 // Stores a sandbox's last run of `whatif`. A run can be repeated, so no failure of storage is an error.
 
-import { whatIfDiskOf } from '../../cluster/storage/names.ts';
+import { whatIfDiskOf } from '../../cluster/storage/index.ts';
 import { openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import type { Run } from '../../whatif/host.ts';
 

@@ -53,6 +53,7 @@ export const inLearnerSandboxes = (solve: typeof submitProgram): Coursework => (
     },
   },
   lessonSandboxCount: 0,
+  passCount: 1,
   lastTitle: solutionTitle,
   inventory,
 });

@@ -77,6 +77,7 @@ export const inLessonSandboxes: Coursework = {
     'Imported lesson': { hash: '#lesson/~homework', check: (page) => shows(page, /Create the first. \(passed\)/) },
   },
   lessonSandboxCount: 4,
+  passCount: 2,
   lastTitle: draftTitle,
   // .bashrc reaches a sandbox when it is next opened.
   inventory: `{ ${inventory}; } | grep -vF ./.bashrc`,

@@ -22,6 +22,8 @@ export interface Coursework {
   sandboxes: Record<string, TermSandbox>;
   /** The number of sandboxes that belong to lessons, including earlier attempts. */
   lessonSandboxCount: number;
+  /** The tasks of the bundled lesson that have passed in any attempt. */
+  passCount: number;
   /** The learner's sandbox that is open at the end of the term. */
   lastTitle: string;
   /** A script that prints what must stay the same in each sandbox of the term. */

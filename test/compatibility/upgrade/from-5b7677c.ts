@@ -4,6 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
+import { readRecords } from '../../e2e/learner-database.ts';
 import { backUp, restore } from './backup.ts';
 import { type Coursework, type TermSandbox, writeProgram } from './coursework.ts';
 import { inLearnerSandboxes } from './coursework-in-learner-sandboxes.ts';
@@ -41,13 +42,16 @@ interface Written {
 const writtenFile = ({ profile }: Setup) => join(profile, 'written.json');
 const settingsOf = (page: Page): Promise<Record<string, string>> => page.evaluate(() => ({ ...localStorage }));
 
-/** Records whose format is the same in both releases. Their keys may name a sandbox, whose ID a restore changes. */
-const recordsIn = (settings: Written['settings']) =>
-  new Set(
-    Object.entries(settings)
-      .filter(([key]) => /^drydock\/(exam-results|class|student-)/.test(key))
-      .map(([, value]) => JSON.parse(value)),
-  );
+/** The learner's results and identity as the old release stored them. A restore may change the IDs of results. */
+function oldRecords(settings: Written['settings']) {
+  const results = Object.keys(settings).filter((key) => key.startsWith('drydock/exam-results/'));
+  const { code, key, name } = JSON.parse(settings['drydock/class']!);
+  const id = settings['drydock/student-id'];
+  return {
+    results: new Set(results.map((each) => JSON.parse(settings[each]!))),
+    identity: { name, class: { code, key }, ...(id && { 'student-id': JSON.parse(id) }) },
+  };
+}
 
 export async function writeProfile(
   setup: Setup,
@@ -61,11 +65,11 @@ export async function writeProfile(
   return page;
 }
 
-async function checkLearnerData(page: Page, { settings }: Written): Promise<void> {
+async function checkLearnerData(page: Page, { settings }: Written, { passCount }: Coursework): Promise<void> {
   await setHash(page, '#lessons');
   for (const text of [
     /You are in a class as Ada/,
-    /Controllers and reconciliation 1 of \d+ tasks/,
+    new RegExp(`Controllers and reconciliation ${passCount} of \\d+ tasks`),
     /Assignment: a ReplicaSet controller 1 of \d+ tasks/,
     /Week 1 homework 1 of 2 tasks/,
   ])
@@ -77,7 +81,9 @@ async function checkLearnerData(page: Page, { settings }: Written): Promise<void
   await shows(page, /Create a ConfigMap imported, last score 75%/);
   await closeDialog(page);
   expect(await page.evaluate(() => document.documentElement.dataset['theme'])).toBe('dark');
-  expect(recordsIn(await settingsOf(page))).toEqual(recordsIn(settings));
+  const { results, identity } = oldRecords(settings);
+  expect(new Set(Object.values(await readRecords(page, 'examResults')))).toEqual(results);
+  expect(await readRecords(page, 'settings')).toMatchObject(identity);
   log('progress, imported lessons, results, preferences and class are intact');
 }
 
@@ -108,7 +114,7 @@ async function checkList(page: Page, coursework: Coursework, ...others: string[]
 async function checkTerm(page: Page, written: Written, coursework: Coursework): Promise<void> {
   // `shell` accepts any output if an inventory is missing.
   expect(Object.keys(written.inventories)).toEqual(Object.keys(sandboxesOf(coursework)));
-  await checkLearnerData(page, written);
+  await checkLearnerData(page, written, coursework);
   for (const [title, { hash, check }] of Object.entries(sandboxesOf(coursework))) {
     await page.setViewport(title === titles.linux ? desktop : phone);
     await (hash ? openLesson(page, hash) : switchTo(page, title));

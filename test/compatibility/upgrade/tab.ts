@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect as strictExpect } from '@playwright/test';
 import type { Browser, Page } from 'puppeteer-core';
 import { defaultClusterConfig as config } from '../../../src/cluster/config/config.ts';
-import { packSandbox } from '../../../src/cluster/storage/sandbox-file/sandbox-file.ts';
+import { packSandbox } from '../../../src/cluster/sandbox/sandbox-file.ts';
 import { linkTo } from '../../../src/ui/share/link.ts';
 import { storedNames, unlistedMessage, unlistedNames } from '../../e2e/stored-names.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { oldAttempt } from '../../../src/cluster/storage/testing/old-progress.ts';
 import { lessonCatalog } from '../../../src/lessons/index.ts';
-import { LessonRecord } from '../../../src/lessons/progress/record.ts';
 import { requiredTasks } from '../../../src/lessons/progress/revisions.ts';
 
 test.each([
@@ -8,7 +8,7 @@ test.each([
   ['assignment-rolling-update', ['rollout', 'rollover', 'faults', 'two-replicas']],
 ])('%s stays complete for a learner who passed its released stages', async (id, passed) => {
   const lesson = (await lessonCatalog.list()).find((each) => each.id === id)!;
-  const { progress } = new LessonRecord(id, { recall: () => ({ format: 3, started: true, passed }), keep: () => {} });
-  expect(progress.passed).toEqual(passed);
+  const progress = oldAttempt({ format: 3, started: true, passed });
+  expect(progress.passed).toEqual(passed.toSorted());
   expect(requiredTasks(lesson, progress)).toEqual(passed);
 });

@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createRunner } from '../../../src/assignments/runner.ts';
 import { visibilities } from '../../../src/cli/grade-gradescope.ts';
-import { noWork, type Work } from '../../../src/cluster/storage/learner/work.ts';
+import { noWork, type Work } from '../../../src/cluster/learner/work.ts';
 import { type Entry, readEntries } from '../../../src/lessons/assignment-grading/entries.ts';
 import { grade } from '../../../src/lessons/assignment-grading/grading.ts';
 import { writeSubmission } from '../../../src/lessons/assignment-grading/submission-file.ts';

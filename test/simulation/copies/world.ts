@@ -3,13 +3,14 @@
 
 import type { WorkerCluster } from '../../../src/cluster/browser/worker-cluster.ts';
 import { type ClusterConfig, controlPlaneNodes, processes } from '../../../src/cluster/config/config.ts';
+import type { Sandbox } from '../../../src/cluster/sandbox/kinds.ts';
 import { createBackup } from '../../../src/cluster/storage/backup/create.ts';
 import { openBackup } from '../../../src/cluster/storage/backup/file.ts';
 import { restoreBackup } from '../../../src/cluster/storage/backup/restore.ts';
-import { createSandbox, duplicateSandbox, exportSandbox, importSandbox } from '../../../src/cluster/storage/index.ts';
 import { diskOf } from '../../../src/cluster/storage/names.ts';
+import { exportSandbox } from '../../../src/cluster/storage/sandbox-file/export.ts';
+import { createSandbox, duplicateSandbox, importSandbox } from '../../../src/cluster/storage/sandbox-file/import.ts';
 import { running } from '../../../src/cluster/storage/sandboxes/access.ts';
-import type { Sandbox } from '../../../src/cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../../src/cluster/storage/testing/browser.ts';
 import type { Disk } from '../../../src/env/disk.ts';
 import { createMemoryDisks, type MemoryDisks } from '../../../src/env/simulated/memory-disk.ts';

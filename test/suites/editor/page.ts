@@ -2,8 +2,8 @@
 
 import type { Browser, Page } from '@playwright/test';
 import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
-import { configKey } from '../../../src/cluster/storage/sandboxes/stored-config.ts';
 import type {} from '../../../src/ui/app/automation.ts';
+import { storeConfig } from '../../e2e/learner-database.ts';
 
 export interface Problem {
   severity: string;
@@ -29,10 +29,7 @@ export async function openProject(browser: Browser, url: string, files: File[]):
   const page = await browser.newPage({ serviceWorkers: 'block', reducedMotion: 'reduce' });
   page.setDefaultTimeout(120_000);
   page.on('pageerror', (error) => console.log(`page error: ${error.message}`));
-  await page.addInitScript(([key, value]) => localStorage.setItem(key, value), [
-    configKey,
-    JSON.stringify(config),
-  ] as const);
+  await storeConfig(page, config, `${url}/`);
   await page.goto(url);
   await page.getByText(/^\d+ nodes? ready/).waitFor();
   // One error each from the API server, the schema and the YAML parser shows that they have loaded.

@@ -7,7 +7,7 @@
 
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { isPresetSlot, presets } from '../../../src/cluster/storage/sandboxes/presets.ts';
+import { isPresetSlot, presets } from '../../../src/cluster/sandbox/presets.ts';
 import { startAddonCluster } from '../../integration/support/index.ts';
 
 const timeoutMs = 10 * 60_000;

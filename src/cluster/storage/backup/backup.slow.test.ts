@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { openDB } from 'idb';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deepEqual } from '../../../lib/deep-equal.ts';
-import { type Fault, stubBrowser } from '../testing/browser.ts';
+import type { Fault } from '../testing/browser.ts';
 
 vi.resetModules();
 afterAll(() => void vi.resetModules());
@@ -15,10 +15,18 @@ const { createSandbox, importSandbox } = await import('../sandbox-file/import.ts
 const { importEntries } = await import('../../../files/archive.ts');
 const { home, lessonStash } = await import('../../../files/path.ts');
 const { exportSandbox } = await import('../sandbox-file/export.ts');
-const { qualifiedId } = await import('../learner/imported-id.ts');
-const { programsData } = await import('../learner/programs.ts');
-const { adoptSandboxes, keysUnder, listSandboxes, requireSandbox, writeEntry } = await import('../sandboxes/list.ts');
-const { settingsOf } = await import('../sandboxes/settings.ts');
+const { qualifiedId } = await import('../../learner/imported-id.ts');
+const { attemptOf } = await import('../../learner/progress.ts');
+const { lessonProgress } = await import('../learner/progress.ts');
+const { learnerStores, records } = await import('../learner/records.ts');
+const { learnerSettings } = await import('../learner/settings.ts');
+const { allPrograms } = await import('../learner/programs.ts');
+const { listSandboxes, requireSandbox, updateSandbox } = await import('../sandboxes/list.ts');
+const { settingsOf, writeStored } = await import('../sandboxes/settings.ts');
+const { serverKeys } = await import('../site/server-keys.ts');
+const { stubBrowser, unstubBrowser } = await import('../testing/browser.ts');
+const { closePage } = await import('../testing/close-page.ts');
+const { openPage } = await import('../testing/page.ts');
 const { backupWith, markerOf, writeOldSandbox } = await import('../testing/profile.ts');
 const { createBackup } = await import('./create.ts');
 const { digestOfObjects } = await import('./digest.ts');
@@ -28,15 +36,25 @@ const { restoreBackup } = await import('./restore.ts');
 const restore = async (from: Blob, options?: Parameters<typeof restoreBackup>[1]) =>
   restoreBackup(await openBackup(from), options);
 const markers = async () => (await Promise.all(listSandboxes().map(markerOf))).sort();
-const stored = () => Object.fromEntries(keysUnder('').map((key) => [key, localStorage.getItem(key)]));
-const nothing = { added: [], unchanged: 2, merged: [] };
+const reload = () => openPage({ enters: false });
+const nothing = { added: [], unchanged: 2, trashed: 0, merged: [] };
+
+/** The learner's records, by store and key. */
+const stored = () =>
+  Object.fromEntries(
+    learnerStores.flatMap((store) => records.entries(store).map(([key, record]) => [`${store} ${key}`, record])),
+  );
+
+async function newBrowser() {
+  stubBrowser();
+  await reload();
+}
 
 async function otherBrowser() {
   const faults = stubBrowser();
   await writeOldSandbox('own');
-  adoptSandboxes();
-  await withSandboxFiles({ id: 'drydock' }, () => {});
   localStorage.setItem('drydock/zoom', '3');
+  await reload();
   return faults;
 }
 
@@ -52,8 +70,6 @@ beforeEach(async () => {
   faults = stubBrowser();
   await writeOldSandbox('main');
   await writeOldSandbox('exam', 'lesson');
-  adoptSandboxes();
-  writeEntry({ ...requireSandbox('separate-exam'), owner: 'paper', disposable: true, previous: 'drydock' });
   const settings = {
     zoom: 2,
     class: { code: 'c', key: 'k', name: 'Ada' },
@@ -63,31 +79,37 @@ beforeEach(async () => {
     'lesson/pods': { passed: ['task'], started: true },
   };
   for (const [key, value] of Object.entries(settings)) localStorage.setItem(`drydock/${key}`, JSON.stringify(value));
+  await reload();
+  updateSandbox('separate-exam', { owner: 'paper', disposable: true, previous: 'drydock' });
   ({ file } = await createBackup({ onWarning: expect.unreachable }));
 });
-afterEach(() => void vi.unstubAllGlobals());
+afterEach(unstubBrowser);
 
 test('another browser gains everything once, and keeps its own', async () => {
   const exam = requireSandbox('separate-exam');
   await otherBrowser();
   const before = stored();
   const [main = '', copy = ''] = (await restore(file, { onWarning: expect.unreachable })).added.map(({ id }) => id);
+  await reload();
   expect(await markers()).toEqual(['exam', 'main', 'own']);
   expect(requireSandbox(copy)).toEqual({ ...exam, id: copy, previous: main, disposable: undefined });
-  expect(await settingsOf(main)).toMatchObject({ [`drydock/pki/${main}/net`]: '"CA"', 'drydock/unknown': '1' });
+  expect(settingsOf(main)).toMatchObject({ [`drydock/pki/${main}/net`]: '"CA"', 'drydock/unknown': '1' });
   const after = stored();
-  expect(after).toMatchObject({ ...before, 'drydock/class': expect.stringContaining('Ada') });
-  expect(JSON.parse(after['drydock/lesson/pods'] ?? '')).toMatchObject({ passed: ['task'], sandbox: main });
+  expect(after).toMatchObject({ ...before, 'settings name': 'Ada', 'settings class': { code: 'c', key: 'k' } });
+  expect(attemptOf(lessonProgress.get('pods'))).toMatchObject({
+    passed: ['task'],
+    bookmark: { value: { sandbox: main } },
+  });
   expect(await restore(file)).toEqual(nothing);
   expect(stored()).toEqual(after);
 });
 
 test.each<[string, () => unknown]>([
   ['file', () => withSandboxFiles({ id: 'drydock' }, (tree) => tree.remove('/home/you/a.txt'))],
-  ['setting', () => localStorage.setItem('drydock/exam-sitting', '{}')],
+  ['setting', () => writeStored('exam-sitting', {})],
   ['volume', changeVolume],
 ])('the browser that wrote it gains a copy only after a %s has changed', async (_what, change) => {
-  localStorage.setItem('drydock/rewind', '{}');
+  writeStored('rewind', {});
   expect(await restore(file)).toEqual(nothing);
   await change();
   const { added } = await restore(file);
@@ -96,12 +118,37 @@ test.each<[string, () => unknown]>([
   expect(await restore(file)).toEqual(nothing);
 });
 
-test('a backup that 6e5f1c1c wrote is restored, and its sandboxes then count as unchanged', async () => {
+test("a sandbox that is already here gets the backup's trash, once", async () => {
+  const trashOf = (id: string) =>
+    withSandboxFiles({ id }, async (tree) =>
+      (await tree.trash.export()).map(({ path, content }) => `${path} ${new TextDecoder().decode(content)}`).sort(),
+    );
+  const discard = (id: string, text: string) =>
+    withSandboxFiles({ id }, (tree) => {
+      tree.writeFile(`${home}/note`, text);
+      tree.remove(`${home}/note`);
+    });
+  await discard('drydock', 'there');
+  const later = (await createBackup()).file;
+
+  await newBrowser();
+  const { id } = (await restore(file)).added[0]!;
+  await discard(id, 'here');
+  expect(await restore(later, { onWarning: expect.unreachable })).toEqual({ ...nothing, trashed: 1 });
+  expect(await restore(later)).toEqual(nothing);
+  expect(await trashOf(id)).toEqual([`${home}/note here`, `${home}/note there`]);
+});
+
+test('a backup of format 1, which 6e5f1c1c wrote, is restored, and its sandboxes are then already here', async () => {
   const released = new Blob([readFileSync(new URL('../testing/6e5f1c1c.backup', import.meta.url))]);
-  stubBrowser();
+  expect(await released.text()).toMatch(/^DrydockBackup 1 /);
+  await newBrowser();
   await restore(released, { onWarning: expect.unreachable });
   expect(await markers()).toEqual(['exam', 'main']);
-  expect(await restore(released)).toEqual(nothing);
+  await reload();
+  const before = stored();
+  expect(await restore(released, { onWarning: expect.unreachable })).toEqual(nothing);
+  expect(stored()).toEqual(before);
 });
 
 test('the shell history, aliases and dotfiles in a backup of 0.7 are restored, and backed up again', async () => {
@@ -115,17 +162,17 @@ test('the shell history, aliases and dotfiles in a backup of 0.7 are restored, a
     '}},"sandboxes":[]}',
   ]);
   const settings = {
-    'drydock/shell-history': '["kubectl get pods"]',
-    'drydock/shell-aliases': '{"kgp":"kubectl get pods"}',
-    'drydock/dotfile/.bashrc': '"alias k=kubectl\\n"',
-    'drydock/dotfile/.vimrc': '"set number\\n"',
+    'settings shell-history': ['kubectl get pods'],
+    'settings shell-aliases': { kgp: 'kubectl get pods' },
+    'settings dotfile/.bashrc': 'alias k=kubectl\n',
+    'settings dotfile/.vimrc': 'set number\n',
   };
-  stubBrowser();
+  await newBrowser();
   await restore(released, { onWarning: expect.unreachable });
   expect(stored()).toMatchObject(settings);
 
   const backup = await createBackup({ onWarning: expect.unreachable });
-  stubBrowser();
+  await newBrowser();
   await restore(backup.file, { onWarning: expect.unreachable });
   expect(stored()).toMatchObject(settings);
 });
@@ -153,44 +200,45 @@ test('a hundred sandboxes are restored at once', async () => {
     ...saved,
     entry: { ...saved.entry, id: `sandbox-${at}` },
   }));
-  stubBrowser();
+  await newBrowser();
   await restore(await packBackup({ ...backup, sandboxes }));
   expect(await markers()).toEqual(Array(100).fill('main'));
 }, 60_000);
 
+/** Imports the lesson "~a" as an earlier release did. */
+function importOld(name: string, text: string): Promise<void> {
+  localStorage.setItem('drydock/lessons-brought', JSON.stringify({ name, texts: { 'a/lesson.md': text } }));
+  return reload();
+}
+
 test('programs follow their lesson if another source has its ID here', async () => {
-  const importFrom = (name: string) =>
-    localStorage.setItem('drydock/lessons-brought', JSON.stringify({ name, texts: { 'a/lesson.md': name } }));
-  importFrom('theirs');
-  localStorage.setItem('drydock/lesson-files', '{"operator.ts":"~a"}');
+  const importFrom = (name: string) => importOld(name, name);
+  await importFrom('theirs');
+  writeStored('lesson-files', { 'operator.ts': '~a' });
   const program = { type: 'file', mode: 0o644, mtime: 1, content: Uint8Array.of(65) } as const;
   const entries = [`${home}/operator.ts`, `${lessonStash}/~a/scheduler.ts`].map((path) => ({ ...program, path }));
   await withSandboxFiles({ id: 'drydock' }, (tree) => importEntries(tree, entries));
   const [backup, sandbox] = [(await createBackup()).file, await exportSandbox('drydock')];
   const moved = { versions: [{ lesson: qualifiedId('~a', 'theirs') }] };
   for (const open of [() => importSandbox(sandbox, { title: 'File' }), () => restore(backup)]) {
-    stubBrowser();
-    importFrom('mine');
+    await newBrowser();
+    await importFrom('mine');
     await open();
-    expect(await programsData.export()).toMatchObject([moved, moved]);
+    expect(await allPrograms()).toMatchObject([moved, moved]);
   }
   expect(await restore(backup)).toEqual(nothing);
 });
 
 test("a lesson's state follows it if another lesson has its source and ID here", async () => {
-  const importTitled = (title: string) =>
-    localStorage.setItem(
-      'drydock/lessons-brought',
-      JSON.stringify({ name: 'week.zip', texts: { 'a/lesson.md': `title: ${title}` } }),
-    );
-  importTitled('Week 1');
+  const importTitled = (title: string) => importOld('week.zip', `title: ${title}`);
   localStorage.setItem('drydock/lesson-state/~a/week.zip', '{"started":true}');
+  await importTitled('Week 1');
   const [backup, sandbox] = [(await createBackup()).file, await exportSandbox('drydock')];
   const restoreFirst = async () => (await restore(backup)).added[0]!;
   for (const open of [() => importSandbox(sandbox, { title: 'File' }), restoreFirst]) {
-    stubBrowser();
-    importTitled('Week 2');
-    const keys = Object.keys(await settingsOf((await open()).id));
+    await newBrowser();
+    await importTitled('Week 2');
+    const keys = Object.keys(settingsOf((await open()).id));
     expect(keys.filter((key) => key.includes('/~a/'))).toEqual(['drydock/lesson-state/~a/week.zip (version 2)']);
   }
   expect(await restore(backup)).toEqual(nothing);
@@ -198,7 +246,7 @@ test("a lesson's state follows it if another lesson has its source and ID here",
 
 test('a disposable sandbox that stands in for a restored one is kept', async () => {
   expect(await restore(file)).toEqual(nothing);
-  expect(requireSandbox('separate-exam').disposable).toBeUndefined();
+  expect(requireSandbox('separate-exam').disposable).toBe(false);
 });
 
 test('a backup that the browser cannot read is not called something else', async () => {
@@ -207,28 +255,19 @@ test('a backup that the browser cannot read is not called something else', async
   await expect(openBackup(file)).rejects.toBe(error);
 });
 
-test('unreadable imported lessons do not keep sandboxes or progress out of a backup', async () => {
-  (await openDB('drydock-learner/lessons', 2)).close();
-  const backup = await openBackup((await createBackup()).file);
-  expect(backup.warnings[0]).toContain('lacks your imported lessons');
+test("an earlier release's damaged records do not keep sandboxes or progress out of a backup", async () => {
   stubBrowser();
-  expect((await restoreBackup(backup)).merged).toContain('lesson progress');
+  await writeOldSandbox('main');
+  await writeOldSandbox('exam', 'lesson');
+  (await openDB('drydock-learner/lessons', 2)).close();
+  localStorage.setItem('drydock-clusters/lesson', '{');
+  localStorage.setItem('drydock/exam-results/a', '{"paper":');
+  localStorage.setItem('drydock/lesson/pods', '{"passed":["task"]}');
+  await reload();
+  const backup = await createBackup();
+  await newBrowser();
+  expect((await restore(backup.file)).merged).toEqual(['lesson progress']);
   expect(await markers()).toEqual(['exam', 'main']);
-});
-
-test.each([
-  ['drydock/exam-results/a', null, 'did not return its value'],
-  ['drydock/exam-results/a', '{"paper":', 'damaged'],
-  ['drydock/lesson/pods', null, 'did not return its value'],
-  ['drydock-clusters/separate-exam', null, 'did not return its value'],
-  ['drydock-clusters/separate-exam', '{', 'damaged'],
-  ['separate-exam/drydock/unknown', null, 'did not return its value'],
-])('a backup names %s if it is listed but reads as %s', async (key, value, reason) => {
-  const { getItem } = localStorage;
-  localStorage.setItem(key, '{}');
-  localStorage.getItem = (name) => (name === key ? value : getItem(name));
-  const { warnings } = await openBackup((await createBackup()).file);
-  expect(warnings).toEqual([expect.stringMatching(`${key}: .*${reason}`)]);
 });
 
 test('objects differ by their desired state', async () => {
@@ -246,10 +285,13 @@ test('a truncated or corrupt file writes nothing', async () => {
   const writes = await otherBrowser();
   writes.inject({ fault: 'crash', at: 0 });
   const bytes = new Uint8Array(await file.arrayBuffer());
+  const formatAt = 'DrydockBackup '.length;
   for (let at = 0; at < bytes.length; at += at < 100 ? 1 : 37)
     for (const damaged of [bytes.slice(0, at), bytes.with(at, bytes[at]! ^ 1)])
-      await expect(restore(new Blob([damaged]))).rejects.toThrow(/truncated or damaged|not a Drydock backup/);
-  await expect(restore(new Blob(['DrydockBackup 2 \n']))).rejects.toThrow('newer version');
+      await expect(restore(new Blob([damaged]))).rejects.toThrow(
+        at === formatAt ? /truncated or damaged|newer version/ : /truncated or damaged|not a Drydock backup/,
+      );
+  await expect(restore(new Blob(['DrydockBackup 3 \n']))).rejects.toThrow('newer version');
   expect(writes.count).toBe(0);
 });
 
@@ -263,7 +305,7 @@ test('cancelling stops a backup, and discards all sandboxes of a restore', async
   await otherBrowser();
   const before = [stored(), await indexedDB.databases()];
   await expect(restore(file, cancelLate())).rejects.toThrow('aborted');
-  await collectLeftovers(0);
+  await collectLeftovers();
   expect([stored(), await indexedDB.databases()]).toEqual(before);
 });
 
@@ -277,8 +319,10 @@ test.each<Fault>(['full', 'crash'])(
       injected.inject({ fault, at });
       await restore(file).catch(() => {});
       reached = injected.count > at;
+      closePage();
       injected.inject();
-      await collectLeftovers(0);
+      await reload();
+      await collectLeftovers();
       // Most faults leave no trace, and one retry from that state stands for them all.
       if (at > 0 && deepEqual([stored(), await indexedDB.databases()], [before, databases])) {
         expect(await markers(), `operation ${at}`).toEqual(['own']);
@@ -287,7 +331,8 @@ test.each<Fault>(['full', 'crash'])(
       }
       await restore(file);
       expect(await markers(), `operation ${at}`).toEqual(['exam', 'main', 'own']);
-      expect(stored()).toMatchObject({ ...before, 'drydock/lesson/pods': expect.stringContaining('task') });
+      expect(stored()).toMatchObject(before);
+      expect(attemptOf(lessonProgress.get('pods')).passed).toEqual(['task']);
     }
   },
   120_000,
@@ -296,7 +341,7 @@ test.each<Fault>(['full', 'crash'])(
 test('a backup needs no free space', async () => {
   faults.inject({ fault: 'full', at: 0 });
   const backup = await createBackup({ onWarning: expect.unreachable });
-  stubBrowser();
+  await newBrowser();
   await restore(backup.file);
   expect(await markers()).toEqual(['exam', 'main']);
 });
@@ -304,8 +349,8 @@ test('a backup needs no free space', async () => {
 test('unreadable sandboxes are named, keep their files and do not block the rest', async () => {
   await createSandbox({ title: 'Never started' });
   const invalid = await createSandbox({ title: 'Invalid' });
-  localStorage.setItem(`${invalid.id}/drydock/config`, '{"kind":"Other"}');
-  localStorage.setItem('drydock/etcd', '{}');
+  writeStored('config', { kind: 'Other' }, invalid.id);
+  writeStored('etcd', {});
   void navigator.locks.request('drydock/separate-exam', () => new Promise(() => {}));
   const { transaction } = IDBDatabase.prototype;
   const spy = vi.spyOn(IDBDatabase.prototype, 'transaction').mockImplementation(function (this: IDBDatabase, ...args) {
@@ -316,7 +361,7 @@ test('unreadable sandboxes are named, keep their files and do not block the rest
   expect(backup.warnings).toEqual(
     ['external etcd', 'another tab', 'not its Kubernetes objects'].map((text) => expect.stringContaining(text)),
   );
-  stubBrowser();
+  await newBrowser();
   const onWarning = vi.fn();
   const { added } = await restoreBackup(backup, { onWarning });
   expect(added.map(({ title }) => title)).toEqual(['My sandbox', 'Never started', 'lesson (without objects)']);
@@ -327,15 +372,18 @@ test('unreadable sandboxes are named, keep their files and do not block the rest
 }, 20_000);
 
 test('a backup neither holds nor grants access to the local server', async () => {
-  expect(await file.text()).not.toContain('server key');
-  const backup = await openBackup(file);
+  learnerSettings.set('board', 'board secret');
+  const saved = (await createBackup()).file;
+  expect(await saved.text()).not.toMatch(/server key|board secret/);
+  const backup = await openBackup(saved);
   const keys = ['bridge', 'board', 'docker', 'docker/cluster', 'etcd', 'hosts/x', 'arriving'].map(
     (name) => `drydock/${name}`,
   );
   const settings = Object.fromEntries([...keys, 'drydock-clusters/x'].map((key) => [key, 'edited']));
   const sandboxes = backup.sandboxes.map((each) => ({ ...each, settings, entry: { ...each.entry, isolated: false } }));
-  stubBrowser();
-  const { added } = await restore(await packBackup({ ...backup, sandboxes, learner: { preferences: settings } }));
-  expect(JSON.stringify(stored())).not.toContain('edited');
+  await newBrowser();
+  const learner = { ...backup.learner, settings: { ...settings, board: 'edited', 'home-sandbox': 'edited' } };
+  const { added } = await restore(await packBackup({ ...backup, sandboxes, learner }));
+  expect(JSON.stringify([stored(), serverKeys.entries('keys'), localStorage])).not.toContain('edited');
   expect(added.map(({ isolated }) => isolated)).toEqual([false, true]);
 });

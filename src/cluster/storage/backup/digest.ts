@@ -9,10 +9,12 @@ import { standardDirectories } from '../../../files/path.ts';
 import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
+import { lessonStateKey, lessonStatesIn } from '../../learner/lesson-state.ts';
+import { type SandboxContent, sizeOfData } from '../../sandbox/sandbox-file.ts';
 import { storedStates } from '../etcd/stored-states.ts';
 import { nodeBlobsOf } from '../sandbox-file/process-disks.ts';
-import { type SandboxContent, sizeOfData } from '../sandbox-file/sandbox-file.ts';
-import { storeOfSetting } from '../stores.ts';
+import { isVolatile } from '../sandboxes/setting-kinds.ts';
+import type { Settings } from '../sandboxes/settings.ts';
 
 const sliceSize = 4 * 1024 * 1024;
 const mtimeField = /"mtime":[\d.]+/;
@@ -30,9 +32,18 @@ export async function digestOfBlob(blob: Blob, signal?: AbortSignal): Promise<st
   return digestOfLines(digests);
 }
 
+/** Leaves out a lesson's attempt and its shown solutions, which `asOthersWork` changes in a restored copy. */
+function workIn(settings: Settings): [string, unknown][] {
+  const states = lessonStatesIn(settings).map(([lesson, { attempt: _attempt, shown: _shown, ...state }]) => [
+    `drydock/${lessonStateKey(lesson)}`,
+    state,
+  ]);
+  return Object.entries({ ...settings, ...Object.fromEntries(states) }).filter(([key]) => !isVolatile(key));
+}
+
 /** Covers files, settings, node files, volumes and images. `bytes`: what `content.data` lists. */
 export async function digestOfData(content: SandboxContent, bytes: Blob, signal?: AbortSignal): Promise<string> {
-  const { kept, processDisks = new Map(), entries = [] } = content;
+  const { kept, processDisks = new Map(), entries = [], staticPods } = content;
   const { disks = [], images = [] } = content.data ?? {};
   const files = [];
   for (const { path, mode, target, content: file } of entries) {
@@ -42,10 +53,10 @@ export async function digestOfData(content: SandboxContent, bytes: Blob, signal?
   }
   return digestOfSet([
     ...files,
-    ...Object.entries(kept).filter(([key]) => !storeOfSetting(key).volatile),
+    ...workIn(kept),
     ...images.map(({ name, descriptor }) => [name, descriptor.digest]),
     // Rewriting a node file with the same content is no change.
-    ...Object.entries(nodeBlobsOf(processDisks)).flatMap(([node, blobs]) =>
+    ...Object.entries({ ...staticPods, ...nodeBlobsOf(processDisks) }).flatMap(([node, blobs]) =>
       Object.entries(blobs).map(([name, json]) => [node, name, json.replace(mtimeField, '')]),
     ),
     disks,

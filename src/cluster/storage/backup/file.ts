@@ -3,14 +3,15 @@
 
 import { attempt } from '../../../lib/errors.ts';
 import { isObject } from '../../../lib/is-object.ts';
+import { isBackup, magic } from '../../sandbox/backup-magic.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
+import { isSize, isStringMap } from '../../sandbox/sandbox-recipe.ts';
+import { type LearnerData, readLearnerData } from '../learner/learner-data.ts';
 import { firstId, idPrefix } from '../names.ts';
-import { isSize, isStringMap } from '../sandbox-file/sandbox-recipe.ts';
-import type { Sandbox } from '../sandboxes/list.ts';
 import type { Settings } from '../sandboxes/settings.ts';
 import { digestOfBlob } from './digest.ts';
-import { isBackup, magic } from './magic.ts';
 
-const format = 1;
+const format = 2;
 const maxHeaderSize = 256;
 const maxCourseTitleLength = 200;
 /** In ms since the epoch. Just below the latest time that a Date can hold. */
@@ -20,7 +21,7 @@ export interface SavedSandbox {
   entry: Sandbox;
   /** The settings that a sandbox file leaves out, such as the CA. */
   settings: Settings;
-  /** Digests of its work. `objects` is empty if etcd could not be read. */
+  /** Digests of its work. `objects` is empty if etcd could not be read, and `data` if it must be computed again. */
   version: { data: string; objects: string };
   file: Blob;
   /** The digest of `file`. */
@@ -34,8 +35,7 @@ export interface Backup {
   /** That site's origin, which its key does not include. */
   origin?: string;
   courseTitle?: string;
-  /** The learner's data, by `LearnerKind`. */
-  learner: Record<string, unknown>;
+  learner: LearnerData;
   /** The current one first. */
   sandboxes: SavedSandbox[];
   /** What the backup lacks. */
@@ -74,7 +74,8 @@ function readEntry(entry: unknown): Sandbox {
   if (fields['isolated'] || slot || owner || loginNode) isolated = true;
   else if (fields['isolated'] === false) isolated = false;
   const foreign = typeof fields['foreign'] === 'boolean' ? fields['foreign'] : undefined;
-  return { id, title, created, opened, slot, owner, loginNode, source, previous, isolated, foreign };
+  const fromLesson = fields['fromLesson'] === true || undefined;
+  return { id, title, created, opened, slot, owner, loginNode, source, previous, isolated, fromLesson, foreign };
 }
 
 /** Reads and verifies the manifest, but not the sandbox files. Rejects with a message for the user. */
@@ -92,7 +93,9 @@ export async function openBackup(file: Blob): Promise<Backup> {
     return file.slice(start, end);
   };
   const manifest = take(Number(manifestSize));
-  if (Number(fileFormat) !== format || (await digestOfBlob(manifest)) !== manifestDigest) throw damagedBackupError();
+  const isOld = fileFormat === '1';
+  if ((!isOld && Number(fileFormat) !== format) || (await digestOfBlob(manifest)) !== manifestDigest)
+    throw damagedBackupError();
   const text = await manifest.text();
   const { created, site, origin, courseTitle, learner, sandboxes, warnings } = attempt(() => JSON.parse(text)) ?? {};
   if (!isTime(created) || !isObject(learner) || !Array.isArray(sandboxes) || !Array.isArray(warnings))
@@ -102,7 +105,14 @@ export async function openBackup(file: Blob): Promise<Backup> {
     const { entry, settings, version, digest, size } = each ?? {};
     if (!isStringMap(settings) || !isStringMap(version) || typeof digest !== 'string') throw damagedBackupError();
     const { data = '', objects = '' } = version;
-    return { entry: readEntry(entry), settings, version: { data, objects }, digest, file: take(size) };
+    // The digest of format 1 covers settings that have been converted since.
+    return {
+      entry: readEntry(entry),
+      settings,
+      version: { data: isOld ? '' : data, objects },
+      digest,
+      file: take(size),
+    };
   });
   const hasDuplicateIds = new Set(saved.map(({ entry }) => entry.id)).size < saved.length;
   if (end !== file.size || hasDuplicateIds) throw damagedBackupError();
@@ -112,7 +122,7 @@ export async function openBackup(file: Blob): Promise<Backup> {
     ...(typeof site === 'string' && { site }),
     ...(typeof origin === 'string' && { origin }),
     ...(typeof courseTitle === 'string' && { courseTitle: courseTitle.slice(0, maxCourseTitleLength) }),
-    learner,
+    learner: isOld ? (await import('../legacy/backup.ts')).convertBackupData(learner) : readLearnerData(learner),
     sandboxes: saved,
     warnings: warnings.filter((each) => textOf(each) !== undefined),
   };

@@ -1,33 +1,52 @@
 // Adds the contents of a backup to this browser.
 //
 // Invariants: nothing is written before the file is verified, and no sandbox is listed before all are stored. Existing
-// sandboxes' data is only read. An interrupted restore can be repeated.
+// sandboxes only get the backup's trash. An interrupted restore can be repeated.
 
-import { attempt, messageOf } from '../../../lib/errors.ts';
+import type { TrashEntry } from '../../../files/trash-view.ts';
+import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { readRecords } from '../learner/imported-record.ts';
-import { type LessonIds, localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { asOthersWork } from '../learner/sitting.ts';
+import { invertLessonIds, type LessonIds, localLessonIds, renameLessons } from '../../learner/lesson-ids.ts';
+import { mergeLesson } from '../../learner/progress.ts';
+import { mergeReviews } from '../../learner/reviews.ts';
+import { asOthersWork } from '../../learner/sitting.ts';
+import { mergeMaps } from '../../learner/work.ts';
+import { sizeOfDisks } from '../../sandbox/disk-index.ts';
+import { dockerClusterOf, type Sandbox } from '../../sandbox/kinds.ts';
+import { readSandboxData, type SandboxContent, sizeOfData, unpackSandbox } from '../../sandbox/sandbox-file.ts';
+import { entriesOf, withEntries } from '../../sandbox/sandbox-files.ts';
+import { damagedSandboxError } from '../../sandbox/sandbox-recipe.ts';
+import { withSandboxFiles } from '../files/files.ts';
+import { listImportedLessons } from '../learner/imported-lessons.ts';
+import { addLearnerData, type LearnerData, noLearnerData } from '../learner/learner-data.ts';
+import { hasSettingIn, wasImported } from '../legacy/foreign-mark.ts';
+import { splitContent } from '../legacy/sandbox-file.ts';
 import { addSandbox, type NewEntry, writeContent } from '../sandbox-file/import.ts';
-import { sizeOfDisks } from '../sandbox-file/process-disks.ts';
 import { importData } from '../sandbox-file/sandbox-data.ts';
-import { type SandboxContent, sizeOfData, unpackSandbox } from '../sandbox-file/sandbox-file.ts';
-import { damagedSandboxError } from '../sandbox-file/sandbox-recipe.ts';
-import { hasSettingIn, wasImported } from '../sandboxes/earlier-imports.ts';
-import { dockerClusterOf } from '../sandboxes/kinds.ts';
-import { keepSandbox, listSandboxes, type Sandbox, writeEntry } from '../sandboxes/list.ts';
+import { keepSandbox, listSandboxes, updateSandbox } from '../sandboxes/list.ts';
+import { isPrivate, portableSettings } from '../sandboxes/setting-kinds.ts';
 import { storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
-import { storeOfSetting } from '../stores.ts';
-import { digestOfBlob } from './digest.ts';
+import { digestOfBlob, digestOfData } from './digest.ts';
 import { type Backup, damagedBackupError, type SavedSandbox } from './file.ts';
-import { learnerData } from './learner.ts';
 import { snapshotOf } from './snapshot.ts';
+
+const labels: Record<keyof LearnerData, string> = {
+  importedLessons: 'imported lessons',
+  lessons: 'lesson progress',
+  reviews: 'review schedule',
+  programs: 'assignment programs',
+  examResults: 'exam results',
+  settings: 'personal settings',
+};
 
 export interface Restored {
   added: Sandbox[];
   /** How many of the sandboxes this browser already had. */
   unchanged: number;
+  /** How many earlier versions of files were added to their trash. */
+  trashed: number;
   /** The labels of the kinds of learner data that grew. */
   merged: string[];
 }
@@ -37,6 +56,8 @@ interface RestoreOptions extends TransferOptions {
   onCommit?(): void;
   /** The learner has not said that it is their own work. */
   isOthersWork?: boolean;
+  /** Which of the backup's progress to add, by `lessonKey`. By default, all of it. */
+  takesLesson?(lesson: string): boolean;
 }
 
 type MissingSandbox = SavedSandbox & { foreign: boolean };
@@ -44,29 +65,58 @@ type MissingSandbox = SavedSandbox & { foreign: boolean };
 /** A map from IDs in the file to IDs in this browser. */
 type Ids = Map<string, string>;
 
-async function contentOf({ file }: SavedSandbox): Promise<SandboxContent> {
+async function readSaved({ file }: SavedSandbox) {
   const content = await unpackSandbox(file);
   if (!('kept' in content)) throw damagedSandboxError();
-  return content;
+  return splitContent(content);
+}
+
+async function dataDigestOf({ version, file }: SavedSandbox, content: SandboxContent): Promise<string> {
+  if (version.data) return version.data;
+  const parts: BlobPart[] = [];
+  await readSandboxData(file, async (take) => {
+    const { disks = [], blobs = [] } = content.data ?? {};
+    for (const [, length] of disks.flatMap(({ extents }) => extents)) parts.push(new Blob([await take(length)]));
+    for (const { size } of blobs) await take(size);
+  });
+  const asRestored = withEntries({ ...content, kept: portableSettings(content.kept) }, entriesOf(content));
+  return digestOfData(asRestored, new Blob(parts));
 }
 
 /** All versions of a sandbox have the same creation time, whereas IDs differ between browsers. */
 async function findUnchanged(
-  { entry, version }: SavedSandbox,
+  saved: SavedSandbox,
+  content: SandboxContent,
   ids: Ids,
   lessons: LessonIds,
   { signal }: TransferOptions,
 ) {
-  // An earlier restore has renamed the lessons in its copy.
-  const inFile = new Map([...lessons].map(([from, to]) => [to, from]));
+  const { entry, version } = saved;
   for (const sandbox of listSandboxes()) {
     if (sandbox.created !== entry.created || [...ids.values()].includes(sandbox.id)) continue;
-    // One that cannot be compared counts as changed, so the backup's version is added beside it.
-    const snapshot = await snapshotOf(sandbox, signal ? { signal } : {}, inFile).catch(() => undefined);
+    // An earlier restore has renamed the lessons in its copy. One that cannot be compared counts as changed, so the
+    // backup's version is added beside it.
+    const snapshot = await snapshotOf(sandbox, signal ? { signal } : {}, invertLessonIds(lessons)).catch(
+      () => undefined,
+    );
     const own = snapshot?.version;
-    if (own?.data === version.data && (!version.objects || own.objects === version.objects)) return sandbox;
+    const hasSameObjects = own && (!version.objects || own.objects === version.objects);
+    if (hasSameObjects && own.data === (await dataDigestOf(saved, content))) return sandbox;
   }
   return undefined;
+}
+
+/** Resolves with how many versions the sandbox lacked. */
+function addTrash(id: string, trash: readonly TrashEntry[]): Promise<number> {
+  return withSandboxFiles({ id }, async (tree) => {
+    const own = await tree.trash.export();
+    const isHere = ({ path, content }: TrashEntry) =>
+      own.some((each) => each.path === path && sameBytes(each.content, content));
+    const missing = trash.filter((each) => !isHere(each));
+    if (missing.length > 0) tree.trash.import(missing);
+    // Some may have expired.
+    return Math.max(0, tree.trash.list().length - own.length);
+  });
 }
 
 /** A backup's own marks count only if it is the learner's. */
@@ -95,11 +145,11 @@ async function write(
   lessons: LessonIds,
   options: RestoreOptions,
 ): Promise<void> {
-  const content = renameLessons(await contentOf(saved), lessons);
+  const content = renameLessons((await readSaved(saved)).content, lessons);
   await writeContent(sandbox, options.isOthersWork ? asOthersWork(content) : content);
   if (content.data) await importData(saved.file, content.data, sandbox.id, options);
   for (const [key, value] of Object.entries(saved.settings))
-    if (storeOfSetting(key).backup === 'private')
+    if (isPrivate(key))
       await storeSettings(sandbox.id, { [key.replace(`/${saved.entry.id}/`, `/${sandbox.id}/`)]: value });
 }
 
@@ -124,32 +174,19 @@ async function addAll(
       await write(saved, created, lessons, { ...options, onProgress });
       await addFrom(index + 1, done + size);
     });
-    attempt(() => writeEntry({ ...sandbox, previous: ids.get(saved.entry.previous ?? '') }));
+    updateSandbox(sandbox.id, { previous: ids.get(saved.entry.previous ?? '') });
     added.unshift(sandbox);
   };
   await addFrom(0, 0);
   return added;
 }
 
-async function mergeLearnerData(
-  { learner }: Backup,
-  ids: Ids,
-  lessons: LessonIds,
-  { onWarning }: TransferOptions,
-): Promise<string[]> {
-  const merged: string[] = [];
-  for (const [kind, { label, data }] of Object.entries(learnerData)) {
-    if (learner[kind] === undefined) continue;
-    try {
-      const addedCount = await data.merge(learner[kind], (id) => ids.get(id), lessons).catch(rethrowNoSpace);
-      if (addedCount) merged.push(label);
-    } catch (error) {
-      onWarning?.(`Your ${label} could not be fully restored: ${messageOf(error)}.`);
-    }
-  }
-  for (const kind of Object.keys(learner))
-    if (!Object.hasOwn(learnerData, kind)) onWarning?.(`Only a newer version of Drydock can restore “${kind}”.`);
-  return merged;
+/** Someone else's backup gives only the imported lessons, which its sandboxes need. */
+function selectData(data: LearnerData, { isOthersWork, takesLesson = () => true }: RestoreOptions): LearnerData {
+  if (isOthersWork) return { ...noLearnerData, importedLessons: data.importedLessons };
+  const taken = <T>(byLesson: Record<string, T>) =>
+    Object.fromEntries(Object.entries(byLesson).filter(([lesson]) => takesLesson(lesson)));
+  return { ...data, lessons: taken(data.lessons), reviews: taken(data.reviews) };
 }
 
 /** To restore only some sandboxes, leave the others out of `backup`. */
@@ -158,28 +195,41 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions = {}
     if ((await digestOfBlob(file, options.signal)) !== digest)
       throw new Error(`${damagedBackupError().message}. Leave out “${entry.title}” to restore the rest`);
   const ids: Ids = new Map();
-  const lessons = await localLessonIds(readRecords(backup.learner['importedLessons']));
+  const lessons = localLessonIds(backup.learner.importedLessons, listImportedLessons());
+  const learner = { ...backup.learner };
   const missing: MissingSandbox[] = [];
+  const trashes = new Map<string, TrashEntry[]>();
   let needed = 0;
   for (const saved of backup.sandboxes) {
-    const own = await findUnchanged(saved, ids, lessons, options);
-    options.signal?.throwIfAborted();
-    if (own) {
-      ids.set(saved.entry.id, own.id);
-      continue;
-    }
     try {
-      const content = await contentOf(saved);
-      const { processDisks, data = {} } = content;
-      needed += Math.max(saved.file.size, sizeOfDisks(processDisks) + sizeOfData(data));
-      missing.push({ ...saved, foreign: isForeignHere(saved, content, options) });
+      const { content, learner: archived } = await readSaved(saved);
+      // Up to 0.7, the attempts that a reset had replaced were in their sandboxes.
+      learner.lessons = mergeMaps(learner.lessons, archived.lessons, mergeLesson);
+      learner.reviews = mergeMaps(learner.reviews, archived.reviews, mergeReviews);
+      const own = await findUnchanged(saved, content, ids, lessons, options);
+      if (own) {
+        ids.set(saved.entry.id, own.id);
+        if (content.trash && !options.isOthersWork) trashes.set(own.id, content.trash);
+      } else {
+        needed += Math.max(saved.file.size, sizeOfDisks(content.processDisks) + sizeOfData(content.data ?? {}));
+        missing.push({ ...saved, foreign: isForeignHere(saved, content, options) });
+      }
     } catch (error) {
       options.onWarning?.(`“${saved.entry.title}” was not restored: ${messageOf(error)}.`);
     }
+    options.signal?.throwIfAborted();
   }
   const unchanged = ids.size;
   await checkSpace(needed);
   const added = await addAll(missing, ids, lessons, options);
   for (const id of ids.values()) keepSandbox(id);
-  return { added, unchanged, merged: await mergeLearnerData(backup, ids, lessons, options) };
+
+  const orWarn = async <T>(what: string, work: Promise<T>) =>
+    work.catch(rethrowNoSpace).catch((error) => options.onWarning?.(`${what} not restored: ${messageOf(error)}.`));
+  let trashed = 0;
+  for (const [id, trash] of trashes)
+    trashed += (await orWarn('Earlier versions of files were', addTrash(id, trash))) ?? 0;
+  const adding = addLearnerData(selectData(learner, options), (id) => ids.get(id));
+  const kinds = (await orWarn('Your progress, programs and settings were', adding)) ?? [];
+  return { added, unchanged, trashed, merged: kinds.map((kind) => labels[kind]) };
 }

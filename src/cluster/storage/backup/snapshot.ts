@@ -6,13 +6,14 @@ import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { type LessonIds, renameLessons } from '../learner/lesson-ids.ts';
+import { type LessonIds, renameLessons } from '../../learner/lesson-ids.ts';
+import { lessonsSetting } from '../../learner/sitting.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
+import { externalEtcdKey } from '../../sandbox/stored-config.ts';
 import { type ClusterState, readClusterState, readLocked } from '../sandbox-file/export.ts';
 import { readNodeDisks, readProcessDisks } from '../sandbox-file/process-disks.ts';
 import { withSandboxLock } from '../sandboxes/access.ts';
-import type { Sandbox } from '../sandboxes/list.ts';
-import { portableSettings, type Settings } from '../sandboxes/settings.ts';
-import { externalEtcdKey } from '../sandboxes/stored-config.ts';
+import type { Settings } from '../sandboxes/settings.ts';
 import { digestOfBlob, digestOfData, digestOfObjects } from './digest.ts';
 
 /** Real ms. An external etcd that never responds must not hold up the other sandboxes. */
@@ -42,7 +43,7 @@ async function readAvailableState(sandbox: Sandbox, settings: Settings, options:
 /** Data that cannot be replayed is still copied. Its digest is unique, so that the sandbox never counts as unchanged. */
 const digestOfUnreadable = () => digestOfBlob(new Blob([randomUuid(systemRandom)]));
 
-export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, lessonIds: LessonIds = new Map()) {
+export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, lessonIds?: LessonIds) {
   let hasObjects = true;
   let isLocked = false;
   const withoutObjects = async (error: unknown): Promise<ClusterState> => {
@@ -65,9 +66,10 @@ export async function snapshotOf(sandbox: Sandbox, options: TransferOptions, les
     return readLocked(sandbox, options, readState);
   });
   // The learner's data is in the manifest.
-  const content = { ...read.content, kept: portableSettings(read.content.kept) };
+  const { [lessonsSetting]: _, ...kept } = read.content.kept;
+  const content = { ...read.content, kept };
   const { bytes } = read.data;
-  const data = await digestOfData(renameLessons(content, lessonIds), bytes, options.signal);
+  const data = await digestOfData(lessonIds ? renameLessons(content, lessonIds) : content, bytes, options.signal);
   const objects = hasObjects ? await digestOfObjects(content).catch(digestOfUnreadable) : '';
   return { content, bytes, version: { data, objects } };
 }

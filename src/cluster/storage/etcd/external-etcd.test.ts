@@ -20,7 +20,7 @@ const browser = vi.hoisted(() => ({
 }));
 vi.mock('../../../env/worker/indexeddb-disk.ts', () => ({
   openIndexedDbDisk(name: string) {
-    if (browser.full && name.includes('/etcd-')) throw new Error('no space left on device');
+    if (browser.full && /\/etcd-\d/.test(name)) throw new Error('no space left on device');
     browser.names.add(name);
     return browser.disks.open(name);
   },
@@ -32,6 +32,9 @@ vi.mock('../../../env/worker/indexeddb-disk.ts', () => ({
 // Other test files load this module with the real databases.
 vi.resetModules();
 const { PageStorage } = await import('../page-storage.ts');
+const { settingsOf, writeSetting, writeStored } = await import('../sandboxes/settings.ts');
+const { storedKey } = await import('../site/server-keys.ts');
+const { closePage } = await import('../testing/close-page.ts');
 afterAll(() => void vi.resetModules());
 
 const clock = new ScaledClock();
@@ -39,22 +42,16 @@ afterAll(() => clock.close());
 beforeEach(() => Object.assign(browser, { disks: createMemoryDisks(), full: false }));
 afterEach(() => void vi.unstubAllGlobals());
 
+const settings = () => settingsOf('drydock');
 const objects = { key: '/registry/', rangeEnd: '/registry0' };
 const externalEndpoints = ['http://127.0.0.1:2379'];
 
 /** A page with one built-in member, or a proxy to an external etcd. `store` serves either. */
 async function pageWith(etcd?: ClusterConfig['etcd']) {
-  const settings: Record<string, string> = { 'drydock/bridge': 'key', 'drydock/rewind': '[]' };
-  if (etcd) settings['drydock/etcd'] = JSON.stringify(etcd);
-  const methods = {
-    getItem: (key: string) => settings[key] ?? null,
-    setItem: (key: string, value: string) => void Object.assign(settings, { [key]: value }),
-    removeItem: (key: string) => void delete settings[key],
-  };
-  vi.stubGlobal(
-    'localStorage',
-    new Proxy(settings, { get: (_, key) => Reflect.get({ ...settings, ...methods }, key) }),
-  );
+  closePage();
+  await storedKey('bridge').write('key');
+  writeStored('rewind', []);
+  if (etcd) writeStored('etcd', etcd);
   vi.stubGlobal('location', { href: 'http://127.0.0.1:4173/' });
   const [store, outside] = [
     startStandaloneEtcd({ clock, random: systemRandom }),
@@ -86,13 +83,13 @@ async function pageWith(etcd?: ClusterConfig['etcd']) {
     stop: vi.fn(),
   };
   const state = (name: string) => states.get(name)?.state;
-  return { settings, store, outside, cluster, state, storage: new PageStorage(cluster as unknown as WorkerCluster) };
+  return { store, outside, cluster, state, storage: new PageStorage(cluster as unknown as WorkerCluster) };
 }
 const valuesIn = async ({ client }: Pick<StandaloneEtcd, 'client'>) =>
   (await client.range(objects)).kvs.map(({ value }) => value);
 
 test('migrates to an external etcd while no API server writes, and aborts if one starts', async () => {
-  const { settings, outside, cluster, state, storage } = await pageWith();
+  const { outside, cluster, state, storage } = await pageWith();
   const { ask } = cluster;
   cluster.ask = (url, init) => {
     expect(state('kube-apiserver-1')).toBe('killed');
@@ -101,25 +98,25 @@ test('migrates to an external etcd while no API server writes, and aborts if one
     return ask(url, init);
   };
   await expect(storage.move(externalEndpoints)).rejects.toThrow('the API server was started during the migration');
-  expect([settings['drydock/etcd'], settings['drydock/rewind'], state('kube-apiserver-1')]).toEqual([
+  expect([settings()['drydock/etcd'], settings()['drydock/rewind'], state('kube-apiserver-1')]).toEqual([
     undefined,
     '[]',
     'running',
   ]);
 
   await storage.move([`${externalEndpoints}/`]);
-  expect(JSON.parse(settings['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: externalEndpoints } });
-  expect(settings['drydock/rewind']).toBeUndefined();
+  expect(JSON.parse(settings()['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: externalEndpoints } });
+  expect(settings()['drydock/rewind']).toBeUndefined();
   expect(await valuesIn(outside)).toEqual(['a', 'b']);
 });
 
 const etcd = { external: { endpoints: [...externalEndpoints, 'http://127.0.0.1:2380'] }, holder: 'mine' };
 
 test('an interrupted migration back leaves the objects in etcd, and Go on without it has them too', async () => {
-  const { settings, cluster, state, storage } = await pageWith(etcd);
+  const { cluster, state, storage } = await pageWith(etcd);
   browser.full = true;
   await expect(storage.move()).rejects.toThrow('no space left on device');
-  expect([settings['drydock/etcd'], state('etcd-1'), state('kube-apiserver-1')]).toEqual([
+  expect([settings()['drydock/etcd'], state('etcd-1'), state('kube-apiserver-1')]).toEqual([
     JSON.stringify(etcd),
     'running',
     'running',
@@ -128,7 +125,7 @@ test('an interrupted migration back leaves the objects in etcd, and Go on withou
   browser.full = false;
   cluster.ask = () => Promise.reject(new Error('the etcd is gone'));
   await storage.forsake();
-  expect(settings['drydock/etcd']).toBeUndefined();
+  expect(settings()['drydock/etcd']).toBeUndefined();
   const network = new LocalNetwork();
   const env = createNodeEnv('etcd-1', { network, clock, disk: browser.disks.open('drydock/drydock/etcd-1') });
   const member = await startEtcdMember(env, { name: 'etcd-1', members: [{ name: 'etcd-1', client: 'etcd-1:2379' }] });
@@ -139,27 +136,27 @@ test('an interrupted migration back leaves the objects in etcd, and Go on withou
 });
 
 test('an abandoned etcd is not overwritten, and can be adopted again', async () => {
-  const { settings, outside, cluster, storage } = await pageWith();
+  const { outside, cluster, storage } = await pageWith();
   await storage.move(externalEndpoints);
-  const stored = settings['drydock/etcd'] ?? '';
+  const stored = settings()['drydock/etcd'] ?? '';
   await outside.client.put('/registry/pods/there', 'there');
 
   const line = { ...cluster.config, etcd: JSON.parse(stored) };
   await new PageStorage({ ...cluster, config: line } as unknown as WorkerCluster).forsake();
-  expect(settings['drydock/etcd']).toBeUndefined();
+  expect(settings()['drydock/etcd']).toBeUndefined();
   await expect(storage.move(externalEndpoints)).rejects.toThrow(
     'that etcd still holds objects from before you disconnected it',
   );
   expect(await valuesIn(outside)).toEqual(['a', 'b', 'there']);
-  const aside = browser.disks.open('drydock-aside');
-  await aside.put('returning', new TextEncoder().encode('of a sandbox that was here before'));
+  const backup = browser.disks.open('drydock-data/drydock/etcd-backup');
+  await backup.put('returning', new TextEncoder().encode('of a sandbox that was here before'));
   await storage.move(externalEndpoints, (whose) => whose === 'left behind');
-  expect(await aside.get('returning')).toBeUndefined();
-  expect(JSON.parse(settings['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: externalEndpoints } });
+  expect(await backup.get('returning')).toBeUndefined();
+  expect(JSON.parse(settings()['drydock/etcd'] ?? '')).toMatchObject({ external: { endpoints: externalEndpoints } });
   expect(await valuesIn(outside)).toEqual(['a', 'b', 'there']);
 
   // Data that was migrated back needs no confirmation.
-  delete settings['drydock/etcd'];
+  writeSetting('drydock/etcd', undefined);
   cluster.faults.kill('kube-apiserver-1');
   await storage.move(externalEndpoints);
   expect(await valuesIn(outside)).toEqual(['a', 'b']);
@@ -168,7 +165,7 @@ test('an abandoned etcd is not overwritten, and can be adopted again', async () 
 test("a browser that lost its data adopts its etcd's data if the user confirms", async () => {
   const before = await pageWith();
   await before.storage.move(externalEndpoints);
-  const { settings, storage } = await pageWith();
+  const { storage } = await pageWith();
   vi.stubGlobal(
     'WebSocket',
     socketTo(async (request) => {
@@ -177,11 +174,11 @@ test("a browser that lost its data adopts its etcd's data if the user confirms",
     }),
   );
   await expect(storage.move(externalEndpoints)).rejects.toThrow('holds the data of another cluster');
-  expect(settings['drydock/etcd']).toBeUndefined();
+  expect(settings()['drydock/etcd']).toBeUndefined();
   await before.outside.client.put('/registry/pods/there', 'there');
   await storage.move(externalEndpoints, (whose) => whose === 'another');
-  const { holder } = JSON.parse(settings['drydock/etcd'] ?? '') as { holder: string };
+  const { holder } = JSON.parse(settings()['drydock/etcd'] ?? '') as { holder: string };
   expect((await before.outside.client.range({ key: 'drydock_holder' })).kvs[0]?.value).toBe(holder);
   expect(await valuesIn(before.outside)).toEqual(['a', 'b', 'there']);
-  expect(Object.keys(settings).filter((key) => key.includes('/left/'))).toEqual([]);
+  expect(Object.keys(settings()).filter((key) => key.includes('/left/'))).toEqual([]);
 });

@@ -7,20 +7,18 @@ import { localServer } from '../../browser/page-bridge.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { ConfirmExistingData } from '../../cluster.ts';
 import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
-import { asideDisk, dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
-import { scopedKey } from '../sandboxes/list.ts';
-import { externalEtcdKey } from '../sandboxes/stored-config.ts';
-import { siteStorage } from '../site/site-storage.ts';
+import { externalEtcdKey } from '../../sandbox/stored-config.ts';
+import { dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
+import { readSetting, storeSettings } from '../sandboxes/settings.ts';
 import { backupOfExternal, etcdAccessOf, restoreMembers } from './etcd-backup.ts';
 import { foreignDataMessage, openTarget, sandboxOf } from './migrate-etcd.ts';
 
 /** The blob that holds the external etcd's objects until the built-in members are rebuilt. */
 const returning = 'returning';
-const backupDisk = ({ config: { name } }: WorkerCluster) =>
-  openIndexedDbDisk(name === firstId ? asideDisk : `${dataOf(name)}etcd-backup`);
+const backupDisk = ({ config: { name } }: WorkerCluster) => openIndexedDbDisk(`${dataOf(name)}etcd-backup`);
 
 /** The key that is set if the etcd with this ownership marker was abandoned with its objects. */
-const leftBehind = (marker: string) => scopedKey(`${externalEtcdKey}/left/${marker}`);
+const leftBehind = (marker: string) => `${externalEtcdKey}/left/${marker}`;
 
 /**
  * Moves the objects to the external etcd at `endpoints`, or without them back to the built-in members. If the target
@@ -37,12 +35,12 @@ export async function moveEtcd(
   if (!server) throw new Error('an external etcd requires the local server: start drydock and open its URL');
   if (endpoints && config.etcd) throw new Error('the objects are already in an external etcd: move them back first');
 
-  const localName = config.name === firstId ? (siteStorage.getItem(volumeSetKey) ?? '') : config.name;
+  const localName = config.name === firstId ? (readSetting(volumeSetKey) ?? '') : config.name;
   const sandbox = `${server.cluster}/${localName}`;
   const holder = `${sandbox}#${randomUuid(systemRandom).slice(0, 8)}`;
   const target = endpoints && (await openTarget(server, endpoints, holder));
   const holdsOtherSandbox = target?.holds && sandboxOf(target.holds) !== sandbox;
-  if (target && (holdsOtherSandbox || siteStorage.getItem(leftBehind(target.holds)) !== null)) {
+  if (target && (holdsOtherSandbox || readSetting(leftBehind(target.holds)) !== null)) {
     try {
       if (!takeUp(holdsOtherSandbox ? 'another' : 'left behind'))
         throw new Error(
@@ -51,14 +49,14 @@ export async function moveEtcd(
             : 'that etcd still holds objects from before you disconnected it: use another, or empty that one (etcdctl del --prefix /registry/)',
         );
       // If the page closes midway, the user is asked again.
-      siteStorage.setItem(leftBehind(holder), '');
+      await storeSettings(config.name, { [leftBehind(holder)]: '' });
       await target.takeUp();
     } finally {
       target.close();
     }
     await backupDisk(cluster).delete(returning);
-    useEtcd({ external: { endpoints: target.endpoints }, holder });
-    for (const mark of [holder, target.holds]) siteStorage.removeItem(leftBehind(mark));
+    const marks = { [leftBehind(holder)]: undefined, [leftBehind(target.holds)]: undefined };
+    await useEtcd(cluster, { external: { endpoints: target.endpoints }, holder }, marks);
     return;
   }
 
@@ -77,7 +75,7 @@ export async function moveEtcd(
     // The API server's later writes would be lost.
     if (upProcesses(cluster, 'kube-apiserver').length > 0)
       throw new Error('the API server was started during the migration: move the objects again');
-    useEtcd(target && { external: { endpoints: target.endpoints }, holder });
+    await useEtcd(cluster, target && { external: { endpoints: target.endpoints }, holder });
   } catch (error) {
     for (const name of [...members, ...servers]) faults.start(name);
     throw error;
@@ -98,16 +96,14 @@ export async function abandonEtcd(cluster: WorkerCluster): Promise<void> {
     });
   }
   const { etcd } = cluster.config;
-  if (etcd) siteStorage.setItem(leftBehind(etcd.holder), '');
-  useEtcd(undefined);
+  await useEtcd(cluster, undefined, etcd && { [leftBehind(etcd.holder)]: '' });
 }
 
 /** Takes effect at the next page load. Undefined selects the built-in members. */
-function useEtcd(etcd: ExternalEtcd | undefined): void {
-  if (etcd) siteStorage.setItem(scopedKey(externalEtcdKey), JSON.stringify(etcd));
-  else siteStorage.removeItem(scopedKey(externalEtcdKey));
-  // The history refers to revisions that the other etcd does not have
-  siteStorage.removeItem(scopedKey('drydock/rewind'));
+function useEtcd({ config }: WorkerCluster, etcd: ExternalEtcd | undefined, marks = {}): Promise<void> {
+  // The history refers to revisions that the other etcd does not have.
+  const settings = { [externalEtcdKey]: etcd && JSON.stringify(etcd), 'drydock/rewind': undefined };
+  return storeSettings(config.name, { ...settings, ...marks });
 }
 
 /** Processes that are running or starting. */

@@ -3,8 +3,9 @@
 import { mountImage } from '../../../env/disk-image.ts';
 import { readMemberState } from '../../../etcd/server/recovery.ts';
 import type { State } from '../../../etcd/server/state.ts';
+import type { ProcessDisks } from '../../sandbox/disk-index.ts';
 import { allData } from '../../static-control-plane/data-directory.ts';
-import { isEtcdMember, type ProcessDisks } from '../sandbox-file/process-disks.ts';
+import { isEtcdMember } from '../sandbox-file/process-disks.ts';
 
 /** The state in each data directory of each member, except those that were never written to. */
 export async function* storedStates(disks: ProcessDisks = new Map()): AsyncGenerator<State> {

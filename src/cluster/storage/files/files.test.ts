@@ -3,9 +3,12 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { exportEntries } from '../../../files/archive.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
 import { nameOf, pathOf } from '../../../files/path.ts';
-import { keysUnder } from '../sandboxes/list.ts';
-import { stubBrowser } from '../testing/browser.ts';
-import { withSandboxFiles } from './files.ts';
+import { convertBrowser } from '../legacy/browser.ts';
+import { readStored } from '../sandboxes/settings.ts';
+import { stubBrowser, unstubBrowser } from '../testing/browser.ts';
+import { closePage } from '../testing/close-page.ts';
+import { openPage } from '../testing/page.ts';
+import { openSandboxFiles, withSandboxFiles } from './files.ts';
 
 const legacy = { 'file/a.yaml': 'a', 'file/app/b': '\ufffd', 'file-binary/app/b': '/w==', 'file//tmp/c': '' };
 const original = { 'a.yaml': 'a', 'app/b': '\xff', '/tmp/c': '' };
@@ -24,15 +27,20 @@ const filesOf = (tree: FileTree) =>
     ),
   );
 const first = { id: 'drydock' };
-const read = (sandbox = first) => withSandboxFiles(sandbox, filesOf);
 const quotaError = () => new DOMException('', 'QuotaExceededError');
+const oldKeys = () => Object.keys(localStorage).filter((key) => key.includes('drydock/file'));
 
-async function loadPage() {
-  vi.resetModules();
-  return (await import('./files.ts')).openSandboxFiles();
+/** Loads the page, and reads a sandbox's files. */
+async function read(sandbox = first) {
+  await openPage();
+  return withSandboxFiles(sandbox, filesOf);
 }
 
+/** Loads the page, and opens the files as the editor does. */
+const openTab = () => openPage().then(openSandboxFiles);
+
 function reset() {
+  closePage();
   intercept = () => {};
   localStorage.clear();
   vi.stubGlobal('indexedDB', new IDBFactory());
@@ -60,22 +68,28 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.restoreAllMocks();
-  vi.unstubAllGlobals();
+  unstubBrowser();
 });
 
-test('migrates each sandbox separately, also from two tabs at once', async () => {
+test('migrates each sandbox separately', async () => {
   writeOld({ ...legacy, 'file-open': 'a.yaml' });
   writeOld({ 'file/a.yaml': 'preset', files: ['a.yaml'] }, 'separate-1/');
-  expect(await Promise.all([read(), read(), read({ id: 'separate-1' })])).toEqual([
-    original,
-    original,
-    { 'a.yaml': 'preset' },
-  ]);
-  expect(keysUnder('').sort()).toEqual(['drydock/file-open', 'separate-1/drydock/files']);
+  const tab = await openTab();
+  expect([filesOf(tab.tree), await read({ id: 'separate-1' })]).toEqual([original, { 'a.yaml': 'preset' }]);
+  expect([readStored('file-open', ''), readStored('files', [], 'separate-1')]).toEqual(['a.yaml', ['a.yaml']]);
+  expect(oldKeys()).toEqual([]);
+});
+
+test('two conversions that start at once migrate each file once', async () => {
+  await openPage();
+  writeOld(legacy);
+  await Promise.all([convertBrowser(first.id), convertBrowser(first.id)]);
+  expect([await read(), oldKeys()]).toEqual([original, []]);
 });
 
 test('a script that was stored without a mode is executable', async () => {
   writeOld({ 'file/run': '#!/bin/sh', 'file/a.yaml': '' });
+  await openPage();
   const modes = await withSandboxFiles(first, (tree) =>
     ['run', 'a.yaml'].map((name) => tree.stat(`/home/you/${name}`)?.mode),
   );
@@ -83,9 +97,9 @@ test('a script that was stored without a mode is executable', async () => {
 });
 
 test('a sandbox whose files were all deleted is not new', async () => {
-  expect((await loadPage()).isNew).toBe(true);
+  expect((await openTab()).isNew).toBe(true);
   writeOld({ files: [] });
-  expect((await loadPage()).isNew).toBe(false);
+  expect((await openTab()).isNew).toBe(false);
 });
 
 test.each(['one error', 'full storage', 'a crash'])('survives %s at every storage operation', async (fault) => {
@@ -98,11 +112,12 @@ test.each(['one error', 'full storage', 'a crash'])('survives %s at every storag
       const isWrite = operation === 'put' || operation === 'setItem';
       if (fault === 'one error' ? since === 0 : since >= 0 && (isWrite || fault === 'a crash')) throw quotaError();
     };
-    const { tree } = await loadPage();
-    if (fault !== 'a crash') expect(filesOf(tree), `step ${step}`).toEqual(original);
+    const shown = await read().catch(String);
+    if (fault !== 'a crash') expect(shown, `step ${step}`).toEqual(original);
+    closePage();
     intercept = () => {};
     expect(await read(), `step ${step}`).toEqual(original);
-    expect(keysUnder('').filter((key) => key !== 'drydock/files')).toEqual([]);
+    expect(oldKeys()).toEqual([]);
   }
 });
 
@@ -110,29 +125,22 @@ test('keeps the old copy if the new one cannot be read back', async () => {
   writeOld(legacy);
   intercept = (operation) => operation === 'put' && vi.stubGlobal('indexedDB', new IDBFactory());
   expect(await read()).toEqual(original);
-  expect(localStorage.length).toBe(4);
+  expect(oldKeys()).toHaveLength(4);
 });
 
-test('edits are kept while IndexedDB is full', async () => {
+test('while IndexedDB is full, the files are shown from memory and their old copy stays', async () => {
   writeOld(legacy);
   intercept = (operation) => {
     if (operation === 'put') throw quotaError();
   };
-  const { tree, error } = await loadPage();
+  const { tree, error } = await openTab();
   expect(error).toMatchObject({ code: 'ENOSPC' });
-  tree.writeFile(pathOf('a.yaml'), 'edited');
-  tree.rename(pathOf('app'), pathOf('src'));
-  await tree.sync();
-  intercept = (operation) => {
-    if (operation === 'setItem') throw quotaError();
-  };
-  tree.rename('/tmp/c', '/tmp/d');
-  await expect(tree.sync()).rejects.toThrow('No space left on device');
+  expect([filesOf(tree), oldKeys().length]).toEqual([original, 4]);
   intercept = () => {};
-  expect(await read()).toEqual({ 'a.yaml': 'edited', 'src/b': '\xff', '/tmp/c': '' });
+  expect([await read(), oldKeys()]).toEqual([original, []]);
 });
 
-test('keeps an edit that a tab without IndexedDB makes during the migration', async () => {
+test('keeps an edit that a tab of an earlier release makes during the migration', async () => {
   writeOld(legacy);
   intercept = (operation) => operation === 'put' && writeOld({ 'file/a.yaml': 'typed' });
   await read();
@@ -141,11 +149,11 @@ test('keeps an edit that a tab without IndexedDB makes during the migration', as
 
 test('files that reach localStorage after the migration overwrite nothing', async () => {
   writeOld(legacy);
-  const { tree } = await loadPage();
+  const { tree } = await openTab();
   tree.writeFile(pathOf('a.yaml'), 'new tab');
   await tree.sync();
   writeOld({ 'file/a.yaml': 'old tab', 'file/d': 'd', 'file//tmp/c': '' });
-  await read();
+  await convertBrowser(first.id);
   await expect
     .poll(() => filesOf(tree))
     .toEqual({ ...original, 'a.yaml': 'new tab', 'a.recovered.yaml': 'old tab', d: 'd' });

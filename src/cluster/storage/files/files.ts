@@ -1,52 +1,43 @@
-// Opens the file system of a sandbox, and first migrates any files that it has in localStorage.
+// Opens the file system of a sandbox.
 
-import type { FileTree } from '../../../files/file-tree.ts';
+import { FileTree } from '../../../files/file-tree.ts';
 import { openFileTree } from '../../../files/indexeddb.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
 import { filesDatabaseOf } from '../names.ts';
-import { currentSandbox, keysUnder, type Sandbox, scopedKey } from '../sandboxes/list.ts';
+import { currentSandbox } from '../sandboxes/list.ts';
+import { storedKeys } from '../sandboxes/settings.ts';
 
 interface SandboxFiles {
   tree: FileTree;
-  /** The sandbox never had files. */
-  isNew: boolean;
-  /** Why IndexedDB is not in use. `tree` then stores its files in localStorage, if it can. */
+  /** Why IndexedDB is not in use. `tree` is then only in memory. */
   error?: unknown;
 }
 
-const hasSetting = (prefix: string, id: string) => keysUnder(scopedKey(`drydock/${prefix}`, id)).length > 0;
+/** By ID: the files of a sandbox for which the conversion from an earlier format found no room. */
+export const standInFiles = new Map<string, SandboxFiles>();
 
-async function fallBack(id: string, error: unknown) {
-  return { tree: (await import('./local-storage-files.ts')).openLocalStorageFiles(id), error, close() {} };
-}
-
-/** Resolves with the error, if any. The files are then still in localStorage, and the next call tries again. */
-async function migrate(id: string): Promise<unknown> {
-  if (!hasSetting('file/', id) && !hasSetting('file-binary/', id)) return undefined;
-  return import('./migrate-files.ts').then(({ migrateFiles }) => migrateFiles(id)).catch((error) => error);
-}
-
-async function open(id: string): Promise<Omit<SandboxFiles, 'isNew'> & { close(): void }> {
-  const error = await migrate(id);
+async function open(id: string): Promise<SandboxFiles & { close(): void }> {
+  const standIn = standInFiles.get(id);
+  if (standIn) return { ...standIn, close() {} };
   const load = () => openFileTree(filesDatabaseOf(id));
-  // One retry: the fallback cannot show files that are already migrated.
+  // One retry, because the page would otherwise show no files until it is reloaded.
   const tree = await load().catch(load);
-  if (!error || tree.usage().files > 0) return { tree, close: () => tree.close() };
-  tree.close();
-  return fallBack(id, error);
-}
-
-async function openCurrent(): Promise<SandboxFiles> {
-  const { id } = currentSandbox;
-  const opened = await open(id).catch((error) => fallBack(id, error));
-  return { ...opened, isNew: opened.tree.usage().files === 0 && !hasSetting('files', id) };
+  return { tree, close: () => tree.close() };
 }
 
 let current: Promise<SandboxFiles> | undefined;
 
-/** The files of this tab's sandbox. */
-export function openSandboxFiles(): Promise<SandboxFiles> {
-  current ??= openCurrent();
-  return current;
+/** Forgets the open files, as closing the page does. */
+export function closeSandboxFiles(): void {
+  current = undefined;
+  standInFiles.clear();
+}
+
+/** The files of this tab's sandbox. `isNew`: it never had any. */
+export async function openSandboxFiles(): Promise<SandboxFiles & { isNew: boolean }> {
+  current ??= open(currentSandbox.id).catch((error) => ({ tree: new FileTree(), error }));
+  const opened = await current;
+  return { ...opened, isNew: opened.tree.usage().files === 0 && storedKeys('files').length === 0 };
 }
 
 /** Runs `work` on the files of any sandbox, listed or not. Rejects if its changes cannot be stored. */
@@ -54,7 +45,7 @@ export async function withSandboxFiles<T>(
   { id }: Pick<Sandbox, 'id'>,
   work: (tree: FileTree, error: SandboxFiles['error']) => T | Promise<T>,
 ): Promise<T> {
-  const run = async ({ tree, error }: Omit<SandboxFiles, 'isNew'>) => {
+  const run = async ({ tree, error }: SandboxFiles) => {
     let hasChanged = false;
     const unsubscribe = tree.subscribe(() => {
       hasChanged = true;

@@ -2,14 +2,14 @@
 
 import { pathsOfFileTree } from '../../../files/indexeddb.ts';
 import { basename, dirname, home, lessonStash } from '../../../files/path.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { withSandboxFiles } from '../files/files.ts';
+import { ownIdPrefix } from '../../browser/site.ts';
+import { copyKey, type Version } from '../../learner/program.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
+import { standInFiles, withSandboxFiles } from '../files/files.ts';
 import { filesDatabaseOf } from '../names.ts';
-import { currentSandbox, keysUnder, type Sandbox, scopedKey } from '../sandboxes/list.ts';
-import { readSetting, settingsOf } from '../sandboxes/settings.ts';
+import { currentSandbox } from '../sandboxes/list.ts';
+import { readStored } from '../sandboxes/settings.ts';
 import { sharesPrograms } from '../sandboxes/trust.ts';
-import { ownIdPrefix } from '../site/course.ts';
-import { copyKey, type Version } from './program-record.ts';
 
 /** In earlier releases, resetting an assignment left a numbered copy. */
 const programFile = /\/(?<assignment>replicaset|rolling-update|leader-election|operator|scheduler)(?:-\d+)?\.ts$/;
@@ -21,16 +21,15 @@ export interface Copy extends Version {
 
 /** Avoids loading the contents of a sandbox that has no program. */
 async function mayHaveCopies(id: string): Promise<boolean> {
-  if (id === currentSandbox.id) return true;
-  const paths = [...keysUnder(scopedKey('drydock/file/', id)), ...(await pathsOfFileTree(filesDatabaseOf(id)))];
+  if (id === currentSandbox.id || standInFiles.has(id)) return true;
+  const paths = await pathsOfFileTree(filesDatabaseOf(id));
   return paths.some((path) => programFile.test(path));
 }
 
 export async function workingCopies(sandbox: Sandbox): Promise<Copy[]> {
   const { id, title } = sandbox;
-  if (!sharesPrograms(sandbox, readSetting) || !(await mayHaveCopies(id))) return [];
-  const setting = (await settingsOf(id))['drydock/lesson-files'];
-  const owners: Record<string, unknown> = attempt(() => JSON.parse(setting ?? '')) ?? {};
+  if (!sharesPrograms(sandbox) || !(await mayHaveCopies(id))) return [];
+  const owners = readStored<Record<string, unknown> | null>('lesson-files', null, id) ?? {};
   const ownerOf = (path: string) => {
     const owner = dirname(path) === home ? owners[basename(path)] : dirname(path).slice(lessonStash.length + 1);
     return typeof owner === 'string' ? owner : undefined;

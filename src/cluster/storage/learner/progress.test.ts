@@ -1,74 +1,103 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { attemptOf } from '../../learner/progress.ts';
+import { convertBackupData } from '../legacy/backup.ts';
+import { splitContent } from '../legacy/sandbox-file.ts';
 import { firstId } from '../names.ts';
-import { keysUnder, writeEntry } from '../sandboxes/list.ts';
-import { stubBrowser } from '../testing/browser.ts';
-import { importedLessonsData, listImportedLessons } from './imported-lessons.ts';
-import { countNewProgress, mergeProgress, progressData, progressSettings, upgradeProgress } from './progress.ts';
+import { addFileData, countNew, learnerDataOf } from '../sandbox-file/file-data.ts';
+import { readStored, type Settings } from '../sandboxes/settings.ts';
+import { stubBrowser, unstubBrowser } from '../testing/browser.ts';
+import { closePage } from '../testing/close-page.ts';
+import { addOldEntry } from '../testing/entries.ts';
+import { openPage } from '../testing/page.ts';
+import { listImportedLessons } from './imported-lessons.ts';
+import { addLearnerData, exportLearnerData, noLearnerData, readLearnerData } from './learner-data.ts';
+import { lessonProgress } from './progress.ts';
+import { learnerSettings } from './settings.ts';
 
 let faults: ReturnType<typeof stubBrowser>;
-const list = (id: string, owner?: string) => writeEntry({ id, owner, title: id, created: 0, opened: 0 });
 
 beforeEach(() => {
   faults = stubBrowser();
-  list(firstId);
 });
-afterEach(() => vi.unstubAllGlobals());
+afterEach(unstubBrowser);
 
 const settings = (values: object) =>
   Object.fromEntries(Object.entries(values).map(([key, value]) => [`drydock/${key}`, JSON.stringify(value)]));
-const read = (key: string, scope = '') => JSON.parse(localStorage.getItem(`${scope}drydock/${key}`) ?? 'null');
 const passed = (...tasks: string[]) => ({ started: true, passed: tasks });
 const collection = (name: string, text = name) => ({ name, address: '', texts: { 'a/lesson.md': `title: ${text}` } });
+const stateOf = (lesson: string, id: string) => readStored<{ passed?: string[] }>(`lesson-state/${lesson}`, {}, id);
+const stateIn = (kept: Settings, lesson: string) =>
+  JSON.parse(splitContent({ now: 0, kept }).content.kept[`drydock/lesson-state/${lesson}`] ?? '{}');
+const openFile = (kept: Settings) => addFileData(learnerDataOf(kept), 'new');
+const backUp = () => readLearnerData(JSON.parse(JSON.stringify(exportLearnerData([]))));
+
+/** The current attempt, and where it continues. */
+function progressOf(lesson: string) {
+  const attempt = attemptOf(lessonProgress.get(lesson));
+  return { ...attempt, ...attempt.bookmark.value };
+}
+
+/** Writes settings as an earlier release did. */
 function store(values: object) {
   for (const [key, value] of Object.entries(settings(values))) localStorage.setItem(key, value);
 }
 
-test('formats 1 and 2 are split between the learner and the sandbox that ran the lesson', () => {
-  list('own', 'etcd-backup@digest');
-  const state = { ...passed('x'), format: 2, since: 7, setUp: { started: 2, ended: 1 } };
-  store({ 'lesson/06-the-majority': { ...passed('x'), step: 2 }, 'lesson/etcd-backup': state });
-  upgradeProgress();
-  expect(read('lesson/06-the-majority')).toMatchObject({ format: 4, passed: ['x'], step: 2, sandbox: firstId });
-  expect(read('lesson-state/06-the-majority')).toMatchObject({ ...passed('x'), format: 1 });
-  expect(read('lesson-state/etcd-backup', 'own/')).toMatchObject(state);
-  expect(read('lesson-state/etcd-backup')).toBeNull();
+function upgradeFrom(values: object): Promise<void> {
+  store(values);
+  return openPage();
+}
+
+test('formats 1 and 2 are split between the learner and the sandbox that ran the lesson', async () => {
+  addOldEntry(firstId);
+  addOldEntry('separate-own', { owner: 'etcd-backup@digest' });
+  const state = { ...passed('x'), since: 7, setUp: { started: 2, ended: 1 } };
+  await upgradeFrom({
+    'lesson/06-the-majority': { ...passed('x'), step: 2 },
+    'lesson/etcd-backup': { ...state, format: 2 },
+  });
+  expect(progressOf('06-the-majority')).toMatchObject({ passed: ['x'], step: 2, sandbox: firstId });
+  // Its objects have been renamed since format 1, so it must be set up again.
+  expect(stateOf('06-the-majority', firstId)).toMatchObject({ started: false, passed: ['x'] });
+  expect(stateOf('etcd-backup', 'separate-own')).toMatchObject(state);
+  expect(stateOf('etcd-backup', firstId)).toEqual({});
 });
 
-test('an old record belongs to the lesson slot of its release, not to a fork or a newer sandbox', () => {
+test('an old record belongs to the lesson slot of its release, not to a fork or a newer sandbox', async () => {
   const slots = { 'separate-1': 'lesson', 'separate-2': 'fork', 'sandbox-3': 'lesson' };
   for (const [opened, [id, slot]] of Object.entries(slots).entries())
-    writeEntry({ id, slot, owner: 'a@digest', title: id, created: 0, opened });
-  store({ 'lesson/a': passed('x') });
-  upgradeProgress();
-  expect(read('lesson/a').sandbox).toBe('separate-1');
-  expect(Object.keys(slots).map((id) => read('lesson-state/a', `${id}/`)?.passed)).toEqual([['x'], ['x'], undefined]);
+    addOldEntry(id, { slot, owner: 'a@digest', opened });
+  await upgradeFrom({ 'lesson/a': passed('x') });
+  expect(progressOf('a').sandbox).toBe('separate-1');
+  expect(Object.keys(slots).map((id) => stateOf('a', id).passed)).toEqual([['x'], ['x'], undefined]);
 });
 
 test('a merge adds tasks, and each sandbox keeps its own state', async () => {
-  store({ 'lesson/a': { ...passed('x', 'y'), format: 2, answers: { q: 1 } } });
-  await mergeProgress(
-    settings({ 'lesson/a': { ...passed('y', 'z'), helped: ['y', 'z'], answers: { q: 0 } }, 'lesson/b': passed('x') }),
-    'new',
-  );
-  expect(read('lesson/a')).toMatchObject({
+  addOldEntry(firstId);
+  await upgradeFrom({ 'lesson/a': { ...passed('x', 'y'), format: 2, answers: { q: 1 }, began: 10, ended: 30 } });
+  const file = settings({
+    'lesson/a': { ...passed('y', 'z'), helped: ['y', 'z'], answers: { q: 0 }, began: 20 },
+    'lesson/b': passed('x'),
+  });
+  await openFile(file);
+  expect(progressOf('a')).toMatchObject({
     passed: ['x', 'y', 'z'],
     helped: ['z'],
-    answers: { q: 1 },
+    answers: { q: [{ value: 1 }, { value: 0 }] },
     sandbox: firstId,
   });
-  expect(read('lesson/b').sandbox).toBe('new');
-  expect(read('lesson-state/a')).toMatchObject({ passed: ['x', 'y'], format: 2 });
-  expect(read('lesson-state/a', 'new/')).toMatchObject({ passed: ['y', 'z'], format: 1 });
+  expect(progressOf('b').sandbox).toBe('new');
+  expect(stateOf('a', firstId)).toMatchObject(passed('x', 'y'));
+  expect(stateIn(file, 'a')).toMatchObject(passed('y', 'z'));
 });
 
 test.each(['', 'null', '[]', '{"started":false,"passed":"x","step":-1,"answers":[1],"tries":{"__proto__":{}}}'])(
   'the record %j changes nothing',
   async (text) => {
-    store({ 'lesson/a': passed('x'), class: 'mine' });
-    const before = await progressSettings();
-    await mergeProgress({ 'drydock/lesson/a': text, 'drydock/lessons-brought': text, 'drydock/class': text }, 'new');
-    expect([await progressSettings(), read('class')]).toEqual([before, 'mine']);
-    expect(Object.keys(before)).toEqual(['drydock/lesson/a']);
+    await upgradeFrom({ 'lesson/a': passed('x'), class: { code: 'mine', key: 'k' } });
+    const before = backUp();
+    await openFile({ 'drydock/lesson/a': text, 'drydock/lessons-brought': text, 'drydock/class': text });
+    expect(backUp()).toEqual(before);
+    expect([Object.keys(before.lessons), learnerSettings.get('class')?.code]).toEqual([['a'], 'mine']);
   },
 );
 
@@ -77,18 +106,14 @@ test.each([
   ['other passes', { passed: ['y'], answers: { q: 0 } }, 1],
   ['the same passes, but another answer', { passed: ['x'], answers: { q: 1 } }, 1],
   ['all of it', { passed: ['x', 'y'], answers: { q: 1 }, firstAnswers: { q: 0 } }, 0],
-])('the lessons to ask about, given %s', (_, own, count) => {
-  store({ 'lesson/a': { started: true, ...own } });
-  expect(countNewProgress(settings({ 'lesson/a': { ...passed('x'), answers: { q: 0 } } }))).toBe(count);
+])('the lessons to ask about, given %s', async (_, own, count) => {
+  await upgradeFrom({ 'lesson/a': { started: true, ...own } });
+  expect(countNew(learnerDataOf(settings({ 'lesson/a': { ...passed('x'), answers: { q: 0 } } }))).lessons).toBe(count);
 });
 
 /** Each imported lesson's source, text and passed tasks. */
-const imported = async () =>
-  (await listImportedLessons()).map(({ source, texts }) => [
-    source,
-    texts['a/lesson.md'],
-    read(`lesson/~a/${source}`)?.passed,
-  ]);
+const imported = () =>
+  listImportedLessons().map(({ source, texts }) => [source, texts['a/lesson.md'], progressOf(`~a/${source}`).passed]);
 
 const released = {
   'lessons-brought': collection('open'),
@@ -99,14 +124,14 @@ const released = {
   'lessons-aside/lost': { '~a': passed('z'), '~b': passed('w') },
 };
 
-async function expectReleased() {
-  expect(await imported()).toEqual([
+function expectReleased() {
+  expect(imported()).toEqual([
     ['open', 'title: open', ['x']],
     ['host/b.zip', 'title: B', ['y']],
-    ['open (version 2)', 'title: older', undefined],
+    ['open (version 2)', 'title: older', []],
   ]);
-  expect((await listImportedLessons())[0]?.id).toBe('~a');
-  expect([read('lesson/~a/lost').passed, read('lesson/~b/lost').passed]).toEqual([['z'], ['w']]);
+  expect(listImportedLessons()[0]?.id).toBe('~a');
+  expect([progressOf('~a/lost').passed, progressOf('~b/lost').passed]).toEqual([['z'], ['w']]);
 }
 
 test.each(['quota', 'full', 'crash'] as const)(
@@ -116,71 +141,73 @@ test.each(['quota', 'full', 'crash'] as const)(
       faults = stubBrowser();
       store(released);
       faults.inject({ fault, at });
-      const file = await progressSettings();
+      await openPage();
+      const meanwhile = backUp();
+      closePage();
       faults.inject();
-      upgradeProgress();
-      await expectReleased();
-      expect(keysUnder('drydock/lessons-').map((key) => read(key.slice(8)).texts)).toEqual([{}]);
-      // the file that was saved meanwhile is complete
+      await openPage();
+      expectReleased();
+      expect(Object.keys(localStorage).filter((key) => key.startsWith('drydock/lesson'))).toEqual([]);
+      // the backup that was made meanwhile is complete
       stubBrowser();
-      await mergeProgress(file, 'new');
-      await expectReleased();
+      await addLearnerData(meanwhile, String);
+      expectReleased();
     }
   },
 );
 
 test("a file's lessons arrive without its progress", async () => {
-  await mergeProgress(settings({ ...released, 'lesson/b': passed('x'), 'lesson-path': 'x' }), 'new', {
-    lessonsOnly: true,
-  });
-  expect(await listImportedLessons()).toHaveLength(3);
-  expect([keysUnder('drydock/lesson/'), read('lesson-path')]).toEqual([[], null]);
-  expect(read('lesson-state/b', 'new/').passed).toEqual(['x']);
+  const file = settings({ ...released, 'lesson/b': passed('x'), 'lesson-path': 'x' });
+  await addFileData({ importedLessons: learnerDataOf(file).importedLessons }, 'new');
+  expect(listImportedLessons()).toHaveLength(3);
+  expect([lessonProgress.all(), learnerSettings.get('lesson-path')]).toEqual([[], undefined]);
+  expect(stateIn(file, 'b').passed).toEqual(['x']);
 });
 
 test('progress in the old format adds to the migrated progress', async () => {
-  store(released);
-  await progressSettings();
-  store({ 'lesson/~a': passed('later') });
-  upgradeProgress();
-  expect(read('lesson/~a/open').passed).toEqual(['x', 'later']);
+  await upgradeFrom(released);
+  await upgradeFrom({ 'lessons-brought': collection('open'), 'lesson/~a': passed('later') });
+  expect(progressOf('~a/open').passed).toEqual(['later', 'x']);
 });
 
-test.each([0, 1, 2, 3, 4])('an old sandbox file opens whole, even after a quota error at write %i', async (at) => {
+test.each([0, 1])('an old sandbox file opens whole, even after a quota error at write %i', async (at) => {
+  await openPage({ enters: false });
   faults.inject({ fault: 'full', at });
-  await expect(mergeProgress(settings(released), 'new')).rejects.toThrow();
+  await expect(openFile(settings(released))).rejects.toThrow();
+  expect(backUp()).toEqual(noLearnerData);
   faults.inject();
-  await mergeProgress(settings(released), 'new');
-  await expectReleased();
+  await openFile(settings(released));
+  await openPage();
+  expectReleased();
 });
 
 test.each([
-  ['version', 'Pods\nrevised', ['x', 'y'], undefined],
+  ['version', 'Pods\nrevised', ['x', 'y'], []],
   ['lesson', 'Jobs', ['x'], ['y']],
 ])('a backup adds a different %s of the same source and ID, once', async (_, text, own, added) => {
-  store({ 'lessons-brought': collection('a.zip', text), 'lesson/~a': passed('y'), 'lesson/b': passed('x') });
-  const [lessons, progress] = JSON.parse(
-    JSON.stringify([await importedLessonsData.export(), await progressData.export()]),
-  );
+  await upgradeFrom({
+    'lessons-brought': collection('a.zip', text),
+    'lesson/~a': passed('y'),
+    'lesson/b': passed('x'),
+  });
+  const backup = backUp();
   stubBrowser();
-  store({ 'lessons-brought': collection('a.zip', 'Pods'), 'lesson/~a': passed('x') });
+  await upgradeFrom({ 'lessons-brought': collection('a.zip', 'Pods'), 'lesson/~a': passed('x') });
   const ids = (id: string) => `restored-${id}`;
-  for (const counts of [
-    [1, 2],
-    [0, 0],
-  ])
-    expect([await importedLessonsData.merge(lessons, ids), await progressData.merge(progress, ids)]).toEqual(counts);
-  expect(await imported()).toEqual([
+  for (const kinds of [['importedLessons', 'lessons'], []]) expect(await addLearnerData(backup, ids)).toEqual(kinds);
+  expect(imported()).toEqual([
     ['a.zip', 'title: Pods', own],
     ['a.zip (version 2)', `title: ${text}`, added],
   ]);
-  expect(read('lesson/b').sandbox).toBe(ids(firstId));
+  expect(progressOf('b').sandbox).toBe(ids(firstId));
 });
 
 test.each([null, 'x', { settings: { 'drydock/class': '{}' } }, { id: 'probes', source: '', root: '', texts: {} }])(
   'restoring %j adds nothing',
   async (offered) => {
-    for (const data of [importedLessonsData, progressData]) expect(await data.merge(offered, String)).toBe(0);
-    expect(keysUnder('drydock/')).toEqual([]);
+    const old = convertBackupData({ progress: offered, importedLessons: offered });
+    for (const data of [old, readLearnerData(offered), readLearnerData({ importedLessons: offered })])
+      expect(await addLearnerData(data, String)).toEqual([]);
+    expect(backUp()).toEqual(noLearnerData);
   },
 );

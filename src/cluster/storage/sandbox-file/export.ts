@@ -4,25 +4,27 @@
 import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
-import { exportEntries, type FileEntry } from '../../../files/archive.ts';
+import { exportEntries } from '../../../files/archive.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { TransferOptions } from '../../cluster.ts';
+import { lessonsSetting, lessonsUsedIn } from '../../learner/sitting.ts';
+import type { ProcessDisks } from '../../sandbox/disk-index.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
+import { packSandbox, type SandboxContent } from '../../sandbox/sandbox-file.ts';
+import { withEntries } from '../../sandbox/sandbox-files.ts';
+import { externalEtcdKey } from '../../sandbox/stored-config.ts';
 import { backupOfExternal } from '../etcd/etcd-backup.ts';
-import { withSandboxFiles } from '../files/files.ts';
-import { fileSettings } from '../files/local-storage-files.ts';
-import { lessonsIn, lessonsSetting } from '../learner/imported-lessons.ts';
-import { progressSettings } from '../learner/progress.ts';
-import { lessonsUsedIn, withTaskOrigins } from '../learner/sitting.ts';
+import { standInFiles, withSandboxFiles } from '../files/files.ts';
+import { unsavedEdits } from '../files/unsaved-edits.ts';
+import { listImportedLessons } from '../learner/imported-lessons.ts';
 import { filesDatabaseOf, volumeSetKey, volumesOf } from '../names.ts';
 import { running, withSandboxLock } from '../sandboxes/access.ts';
-import { currentSandbox, requireSandbox, type Sandbox } from '../sandboxes/list.ts';
-import { isPortable, portableSettings, type Settings, settingsOf } from '../sandboxes/settings.ts';
+import { currentSandbox, requireSandbox } from '../sandboxes/list.ts';
+import { portableSettings } from '../sandboxes/setting-kinds.ts';
+import { type Settings, settingsOf } from '../sandboxes/settings.ts';
 import { rethrowNoSpace } from '../sandboxes/space.ts';
-import { externalEtcdKey } from '../sandboxes/stored-config.ts';
-import { type ProcessDisks, readNodeDisks, readProcessDisks } from './process-disks.ts';
+import { readNodeDisks, readProcessDisks } from './process-disks.ts';
 import { exportData } from './sandbox-data.ts';
-import { packSandbox, type SandboxContent } from './sandbox-file.ts';
-import { entriesOf, withEntries } from './sandbox-files.ts';
 
 /** Real milliseconds that a node gets to flush its disks before they are saved. */
 const flushTimeout = 10_000;
@@ -48,28 +50,22 @@ export async function flushRunning(options: TransferOptions = {}): Promise<void>
 }
 
 /** `kept` is what a copy carries: the sandbox's own settings, and the imported lessons without which it cannot continue. */
-export async function readSettings(id: string, { onWarning }: TransferOptions = {}) {
-  // Progress is read first, because that upgrades old progress records, which adds settings.
-  const lessons = lessonsIn(await progressSettings(onWarning));
-  const all = await settingsOf(id, (key) => {
-    if (isPortable(key)) onWarning?.(`The setting ${key} is not in the file: the browser has lost it.`);
-  });
-  const kept = withTaskOrigins(portableSettings(all), lessons);
-  const needed = lessonsUsedIn(kept, lessons);
+export function readSettings(id: string) {
+  const all = { ...settingsOf(id), ...unsavedEdits.asSettings(id) };
+  const kept = portableSettings(all);
+  const needed = lessonsUsedIn(kept, listImportedLessons());
   if (needed.length > 0) kept[lessonsSetting] = JSON.stringify(needed);
   return { all, kept };
 }
 
 export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWarning }: TransferOptions = {}) {
-  // Files that are not migrated are still in localStorage.
-  const add = (entries: FileEntry[]) =>
-    withEntries(content, entriesOf({ ...content, kept: fileSettings(id), entries }));
+  const isLoaded = id === currentSandbox.id || standInFiles.has(id);
   // Opening would create the database, which needs space.
-  if (id !== currentSandbox.id && !(await hasDatabase(filesDatabaseOf(id)))) return add([]);
+  if (!isLoaded && !(await hasDatabase(filesDatabaseOf(id)))) return withEntries(content, []);
   return withSandboxFiles({ id }, async (tree, error) => {
     if (error)
       onWarning?.('File storage is full or unavailable, so files that the editor does not list may be missing.');
-    const withTree = add(exportEntries(tree));
+    const withTree = withEntries(content, exportEntries(tree));
     // A fork (which has no disks) gets no trash, because it shows a time before some of those versions existed.
     const trash = content.processDisks ? await tree.trash.export() : [];
     return trash.length > 0 ? { ...withTree, trash } : withTree;
@@ -97,7 +93,7 @@ function warnOfLostBlobs(disks: ProcessDisks, { onWarning }: TransferOptions): v
 export async function readLocked(sandbox: Sandbox, options: TransferOptions, readState = readClusterState) {
   const { id } = sandbox;
   const cluster = running.get(id)?.cluster;
-  const { all, kept } = await readSettings(id, options);
+  const { all, kept } = readSettings(id);
   if (cluster) await flushNodes(cluster, options);
   options.signal?.throwIfAborted();
   // The objects are read before the volumes, so that every volume and snapshot that the objects refer to exists.

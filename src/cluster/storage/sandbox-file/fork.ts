@@ -5,12 +5,12 @@ import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
 import { historyUntil } from '../../../trace/history.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { controlPlaneNodes } from '../../config/config.ts';
+import { packSandbox, type SandboxContent } from '../../sandbox/sandbox-file.ts';
 import { installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
 import { backupAtRevision } from '../etcd/etcd-backup.ts';
 import { requireSandbox } from '../sandboxes/list.ts';
 import { readSettings, withFiles } from './export.ts';
 import { nodeBlobsOf, readNodeDisks } from './process-disks.ts';
-import { packSandbox, type SandboxContent } from './sandbox-file.ts';
 
 export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
   const { config } = cluster;
@@ -21,7 +21,7 @@ export async function exportAt(cluster: WorkerCluster, moment: { revision: numbe
       'a fork has no node files, which a cluster that you built with kubeadm needs. Duplicate the sandbox instead',
     );
   const sandbox = requireSandbox(config.name);
-  const { kept } = await readSettings(sandbox.id);
+  const { kept } = readSettings(sandbox.id);
   const history = kept['drydock/rewind'];
   if (history) kept['drydock/rewind'] = JSON.stringify(historyUntil(JSON.parse(history), moment));
   const store = await backupAtRevision(cluster, moment.revision);

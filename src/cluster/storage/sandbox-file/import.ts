@@ -9,35 +9,29 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { allNodes, type ClusterConfig } from '../../config/config.ts';
+import { localLessonIds, renameLessons } from '../../learner/lesson-ids.ts';
+import { asOthersWork, sittingIn } from '../../learner/sitting.ts';
+import { sizeOfDisks } from '../../sandbox/disk-index.ts';
+import { isLessonSandbox, lessonSlot, othersWorkKey, type Sandbox } from '../../sandbox/kinds.ts';
+import { type SandboxContent, sizeOfData, unpackSandbox } from '../../sandbox/sandbox-file.ts';
+import { entriesOf, isLegacyFileKey } from '../../sandbox/sandbox-files.ts';
+import type { SandboxRecipe } from '../../sandbox/sandbox-recipe.ts';
+import { storedConfig } from '../../sandbox/stored-config.ts';
 import { restoreMembers } from '../etcd/etcd-backup.ts';
 import { withSandboxFiles } from '../files/files.ts';
-import { lessonsIn } from '../learner/imported-lessons.ts';
-import { localLessonIds, renameLessons } from '../learner/lesson-ids.ts';
-import { asOthersWork, sittingIn } from '../learner/sitting.ts';
+import { listImportedLessons } from '../learner/imported-lessons.ts';
+import { put, records } from '../learner/records.ts';
+import { splitContent } from '../legacy/sandbox-file.ts';
 import { diskOf } from '../names.ts';
-import { writeCommitRecord } from '../sandboxes/commit-record.ts';
-import { erase } from '../sandboxes/delete.ts';
-import { isLessonSandbox, lessonSlot, othersWorkKey } from '../sandboxes/kinds.ts';
-import {
-  currentSandbox,
-  keepSandbox,
-  listSandboxes,
-  newSandboxId,
-  requireSandbox,
-  type Sandbox,
-  unlist,
-  writeEntry,
-} from '../sandboxes/list.ts';
-import { portableSettings, type Settings, settingsOf, storeSettings } from '../sandboxes/settings.ts';
+import { eraseData } from '../sandboxes/delete.ts';
+import { currentSandbox, keepSandbox, listSandboxes, newSandboxId, requireSandbox } from '../sandboxes/list.ts';
+import { portableSettings } from '../sandboxes/setting-kinds.ts';
+import { asSettings, type Settings, settingsOf, storeSettings } from '../sandboxes/settings.ts';
 import { checkSpace, rethrowNoSpace } from '../sandboxes/space.ts';
-import { storedConfig } from '../sandboxes/stored-config.ts';
 import { isForeign } from '../sandboxes/trust.ts';
 import { readSandbox } from './export.ts';
-import { sizeOfDisks, writeProcessDisks } from './process-disks.ts';
+import { writeProcessDisks } from './process-disks.ts';
 import { copyData, importData, inheritImages, sizeOfInherited } from './sandbox-data.ts';
-import { type SandboxContent, sizeOfData, unpackSandbox } from './sandbox-file.ts';
-import { entriesOf, isLegacyFileKey } from './sandbox-files.ts';
-import type { SandboxRecipe } from './sandbox-recipe.ts';
 
 type Details = Omit<Sandbox, 'id' | 'created' | 'opened'>;
 /** Whoever creates a sandbox must say whether its content is foreign. */
@@ -62,29 +56,19 @@ export async function addSandbox(
   const sandbox = { created: now, opened: now, ...details, id: newSandboxId() };
   await navigator.locks.request(lockNameOf(sandbox.id), async () => {
     try {
-      unlist(sandbox.id);
+      await records.commit([put('claims', sandbox.id, true)]);
       await fill(sandbox);
       if (!isLessonSandbox(sandbox)) sandbox.title = uniqueTitle(sandbox.title);
-      // The record is never updated, so it must not restore a mark that the learner has cleared.
-      await writeCommitRecord({ ...sandbox, disposable: undefined });
       signal?.throwIfAborted();
-      writeEntry(sandbox);
+      await records.commit([put('sandboxes', sandbox.id, { ...sandbox })]);
     } catch (error) {
-      // Frees the space now. The entry stays for `collectLeftovers`, because a write may still be in flight.
-      await erase(sandbox.id).catch(() => {});
+      // Frees the space now. The claim stays for `collectLeftovers`, because a write may still be in flight.
+      await eraseData(sandbox.id).catch(() => {});
       rethrowNoSpace(error);
     }
   });
   return sandbox;
 }
-
-/** `values`: by name without the prefix. */
-export const asSettings = (values: Record<string, unknown>): Settings =>
-  Object.fromEntries(
-    Object.entries(values).flatMap(([key, value]) =>
-      value === undefined ? [] : [[`drydock/${key}`, JSON.stringify(value)]],
-    ),
-  );
 
 interface NewSandbox extends Details {
   config?: ClusterConfig | undefined;
@@ -149,15 +133,15 @@ export async function writeContent(sandbox: Sandbox, content: SandboxContent | S
 /** Gives a fork or duplicate its original's built images, and the CA, so that what that signed stays valid. */
 export async function inherit(from: string, id: string): Promise<void> {
   const prefix = `drydock/pki/${from}/`;
-  for (const [key, value] of Object.entries(await settingsOf(from)))
+  for (const [key, value] of Object.entries(settingsOf(from)))
     if (key.startsWith(prefix)) await storeSettings(id, { [`drydock/pki/${id}/${key.slice(prefix.length)}`]: value });
   await inheritImages(from, id);
 }
 
 /** A fork or duplicate has no more rights than its original. */
 function restrictionsOf(original: Sandbox) {
-  const { isolated, owner, loginNode } = original;
-  return { isolated, owner, loginNode, foreign: isForeign(original) };
+  const { isolated, fromLesson, owner, loginNode } = original;
+  return { isolated, fromLesson, owner, loginNode, foreign: isForeign(original) };
 }
 
 interface ImportOptions extends TransferOptions, Pick<Sandbox, 'title' | 'source'> {
@@ -167,13 +151,22 @@ interface ImportOptions extends TransferOptions, Pick<Sandbox, 'title' | 'source
   isOthersWork?: boolean;
 }
 
+/** The sandbox in a file, with this browser's IDs for its imported lessons. */
+function localContent(saved: SandboxContent): SandboxContent {
+  const { content, learner } = splitContent(saved);
+  return renameLessons(content, localLessonIds(learner.importedLessons, listImportedLessons()));
+}
+
+/** Releases up to 0.6 wrote no owner, and shared one sandbox between all lessons. */
+const isLessonFile = (content: SandboxContent | SandboxRecipe) => 'owner' in content && Boolean(content.owner);
+
 /** A sandbox from a file, link or fork. Progress in it is ignored. Anyone can write a file or link, so those are foreign. */
 export async function importSandbox(
   file: Blob,
   { title, source, forkOf, isOthersWork, ...options }: ImportOptions,
 ): Promise<Sandbox> {
   const saved = await unpackSandbox(file);
-  const content = 'kept' in saved ? renameLessons(saved, await localLessonIds(lessonsIn(saved.kept))) : saved;
+  const content = 'kept' in saved ? localContent(saved) : saved;
   const { data } = content;
   if (forkOf) keepSandbox(forkOf.id);
   const ownSize = sizeOfData(data ?? {}) + ('kept' in content ? sizeOfDisks(content.processDisks) : 0);
@@ -185,6 +178,7 @@ export async function importSandbox(
     source,
     previous: currentSandbox.id,
     foreign: true,
+    ...(isLessonFile(content) && { fromLesson: true }),
     ...(paper && { owner: paper, slot: lessonSlot, isolated: true }),
     ...(forkOf && restrictionsOf(forkOf)),
   };

@@ -14,6 +14,8 @@ import { State } from '../../../etcd/server/state.ts';
 import { encodeRecord } from '../../../etcd/wal/records.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { ProcessDisks } from '../../sandbox/disk-index.ts';
+import { packSandbox, type SandboxContent, unpackSandbox } from '../../sandbox/sandbox-file.ts';
 import { digestOfObjects } from '../backup/digest.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { diskOf, volumesOf } from '../names.ts';
@@ -22,8 +24,7 @@ import { stubBrowser } from '../testing/browser.ts';
 import { backupWith } from '../testing/profile.ts';
 import { exportSandbox } from './export.ts';
 import { createSandbox, duplicateSandbox, importSandbox } from './import.ts';
-import { nodeBlobsOf, type ProcessDisks, readProcessDisks, writeProcessDisks } from './process-disks.ts';
-import { packSandbox, type SandboxContent, unpackSandbox } from './sandbox-file.ts';
+import { nodeBlobsOf, readProcessDisks, writeProcessDisks } from './process-disks.ts';
 
 beforeEach(() => void stubBrowser());
 afterEach(() => void vi.unstubAllGlobals());

@@ -7,27 +7,15 @@
 // Invariant: all disks are read as they were at one moment. Raft survives a power cut of all members, but not one
 // member returning to an earlier state than the others: it would forget votes and entries that they have relied on.
 
-import { type DiskImage, sizeOfImage } from '../../../env/disk-image.ts';
+import type { DiskImage } from '../../../env/disk-image.ts';
 import { withDisksPaused } from '../../../env/worker/disk-pause.ts';
 import { readDiskImage, writeDiskImage } from '../../../env/worker/indexeddb-image.ts';
-import { isGzippedChunk } from '../../../etcd/server/disk-snapshot.ts';
+import { isProcessName, type ProcessDisks } from '../../sandbox/disk-index.ts';
 import { diskOf, imageDiskOf } from '../names.ts';
-
-/** Disk images, by process name. */
-export type ProcessDisks = Map<string, DiskImage>;
-
-/** Volumes are in subfolders. */
-export const isProcessName = (name: string): boolean => /^[^/]+$/.test(name);
 
 export const isEtcdMember = (process: string): boolean => /^etcd-\d+$/.test(process);
 
 const isNode = (process: string): boolean => !isEtcdMember(process);
-
-export const sizeOfDisks = (disks: ProcessDisks = new Map()): number =>
-  [...disks.values()].reduce((sum, image) => sum + sizeOfImage(image), 0);
-
-export const hasCompressedSnapshot = (disks: ProcessDisks = new Map()): boolean =>
-  [...disks.values()].some(({ blobs }) => [...blobs].some(([name, blob]) => blob && isGzippedChunk(name, blob)));
 
 async function readDisks(id: string, isWanted: (process: string) => boolean): Promise<ProcessDisks> {
   const folder = diskOf(id);

@@ -7,11 +7,11 @@ import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { BlobCache } from '../../../image-store/blob-cache.ts';
 import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { loadedImages } from '../../browser/load-image.ts';
 import type { TransferOptions } from '../../cluster.ts';
-import { loadedImages } from '../load-image.ts';
+import { packSandbox, type SandboxContent, unpackSandbox } from '../../sandbox/sandbox-file.ts';
 import { firstId, imageDiskOf, volumesOf } from '../names.ts';
 import { exportData, importData } from './sandbox-data.ts';
-import { packSandbox, type SandboxContent, unpackSandbox } from './sandbox-file.ts';
 
 async function clearBrowser() {
   for (const { name } of await indexedDB.databases()) if (name) await deleteDB(name);

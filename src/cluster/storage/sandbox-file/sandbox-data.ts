@@ -9,9 +9,9 @@ import { BlobCache, type LoadedImage } from '../../../image-store/blob-cache.ts'
 import { verifyDigest } from '../../../image-store/bundled-registry.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
+import { readSandboxData, sizeOfData } from '../../sandbox/sandbox-file.ts';
+import type { DataIndex } from '../../sandbox/sandbox-recipe.ts';
 import { imageDiskOf, volumesOf } from '../names.ts';
-import { readSandboxData, sizeOfData } from './sandbox-file.ts';
-import type { DataIndex } from './sandbox-recipe.ts';
 
 export interface ExportedData {
   index: DataIndex;

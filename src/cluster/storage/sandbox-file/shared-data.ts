@@ -12,12 +12,12 @@ import type { LoadedImage } from '../../../image-store/blob-cache.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { eraseDeletedData } from '../../../machine/block/ext4-erase.ts';
 import type { TransferOptions } from '../../cluster.ts';
+import { packSandbox } from '../../sandbox/sandbox-file.ts';
+import type { SandboxRecipe } from '../../sandbox/sandbox-recipe.ts';
 import { volumeSetKey, volumesOf } from '../names.ts';
 import { readSetting } from '../sandboxes/settings.ts';
 import { flushRunning } from './export.ts';
 import { dataOf, exportImages, listImages } from './sandbox-data.ts';
-import { packSandbox } from './sandbox-file.ts';
-import type { SandboxRecipe } from './sandbox-recipe.ts';
 
 export interface StoredData {
   disks: string[];

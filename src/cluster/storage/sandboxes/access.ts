@@ -4,7 +4,7 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
-import type { Sandbox } from './list.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
 
 /** By ID: the sandbox whose cluster this tab runs. `halt` ends it and keeps the lock. */
 export const running = new Map<string, { cluster: WorkerCluster; halt(): void }>();

@@ -1,28 +1,28 @@
 // Which sandboxes get the foreign mark, and what they inherit.
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Sandbox } from '../../sandbox/kinds.ts';
 import { createBackup } from '../backup/create.ts';
 import { openBackup } from '../backup/file.ts';
-import { originOf } from '../backup/origin.ts';
+import { originOfBackup } from '../backup/origin.ts';
 import { restoreBackup } from '../backup/restore.ts';
 import { readSandbox } from '../sandbox-file/export.ts';
 import { createSandbox, duplicateSandbox, importSandbox } from '../sandbox-file/import.ts';
-import { stubBrowser } from '../testing/browser.ts';
+import { stubBrowser, unstubBrowser } from '../testing/browser.ts';
+import { addOldEntry } from '../testing/entries.ts';
+import { openPage } from '../testing/page.ts';
 import { fileWith, linkWith, writeOldSandbox, writeSetAside } from '../testing/profile.ts';
-import { returnHome } from '../testing/return-home.ts';
-import { adoptAsOwn, adoptSandboxes, listSandboxes, redirectTo, requireSandbox, type Sandbox } from './list.ts';
-import { migrateSetAside } from './migrate.ts';
-import { readSetting, settingsOf, storeSettings } from './settings.ts';
+import { adoptAsOwn, listSandboxes, requireSandbox } from './list.ts';
+import { removeStored, settingsOf, storeSettings } from './settings.ts';
 import { getsLearnerProfile, isForeign, mayRunDotfiles } from './trust.ts';
 
 beforeEach(() => void stubBrowser());
-afterEach(returnHome);
+afterEach(unstubBrowser);
 
 /** The learner's sandbox, which has a built image and a CA. */
 async function enterOwn(): Promise<Sandbox> {
   await writeOldSandbox('mine');
-  adoptSandboxes();
-  redirectTo('drydock');
+  await openPage();
   await storeSettings('drydock', { 'drydock/pki/drydock/ca': '"private key"' });
   return requireSandbox('drydock');
 }
@@ -32,7 +32,7 @@ async function inheritanceOf(sandbox: Sandbox) {
   return {
     foreign: isForeign(requireSandbox(sandbox.id)),
     hasImage: (await data.bytes.text()).includes('image of mine'),
-    hasCa: Object.values(await settingsOf(sandbox.id)).includes('"private key"'),
+    hasCa: Object.values(settingsOf(sandbox.id)).includes('"private key"'),
   };
 }
 
@@ -61,15 +61,15 @@ test("the learner's backup keeps its marks, and all sandboxes of someone else's 
   await enterOwn();
   await importSandbox(await linkWith(''), { title: 'Link' });
   const backup = await openBackup((await createBackup()).file);
-  expect(originOf(backup).isKnownAsOwn).toBe(true);
+  expect(originOfBackup(backup).isKnownAsOwn).toBe(true);
   async function restoreElsewhere(isOthersWork: boolean) {
     stubBrowser();
-    expect(originOf(backup).isKnownAsOwn).toBe(false);
+    expect(originOfBackup(backup).isKnownAsOwn).toBe(false);
     const { added } = await restoreBackup(backup, { isOthersWork });
     return Object.fromEntries(added.map(({ id, title }) => [title, isForeign(requireSandbox(id))]));
   }
   expect(await restoreElsewhere(true)).toEqual({ 'My sandbox': true, Link: true });
-  expect(originOf(backup).isKnownAsOwn).toBe(false);
+  expect(originOfBackup(backup).isKnownAsOwn).toBe(false);
   expect(await restoreElsewhere(false)).toEqual({ 'My sandbox': false, Link: true });
   for (const { entry } of backup.sandboxes) delete entry.foreign; // as earlier releases wrote it
   expect(await restoreElsewhere(false)).toEqual({ 'My sandbox': false, Link: true });
@@ -99,31 +99,32 @@ test.each<[string, boolean, object, string?]>([
   ['an imported lesson', true, { slot: 'lesson', owner: '~lab@course' }],
   ['a paper with imported tasks', true, { slot: 'lesson', owner: 'exam/ckad/a/~~a.b' }],
   ['a sandbox in which an imported lesson was begun', true, {}, 'lesson-state/~lab/labs.zip'],
-])('what an earlier release stored for %s gets a lasting mark', (_, expected, fields, setting) => {
-  const entry = { format: 2, name: 'sandbox-a', title: 'A', created: 1, opened: 1, ...fields };
-  localStorage.setItem('drydock-clusters/sandbox-a', JSON.stringify(entry));
+])('what an earlier release stored for %s gets a lasting mark', async (_, expected, fields, setting) => {
+  addOldEntry('sandbox-a', fields);
   if (setting) localStorage.setItem(`sandbox-a/drydock/${setting}`, 'true');
+  await openPage();
   expect(isForeign(requireSandbox('sandbox-a'))).toBe(expected);
-  adoptSandboxes();
-  localStorage.removeItem(`sandbox-a/drydock/${setting}`);
+  if (setting) removeStored(setting, 'sandbox-a');
+  await openPage();
   expect(requireSandbox('sandbox-a')).toMatchObject({ ...fields, foreign: expected });
 });
 
 test('a file that storage format 1 opened in the first sandbox makes that foreign', async () => {
   await writeOldSandbox('theirs');
   localStorage.setItem('drydock/volumes', '1a2b3c4d');
+  await openPage();
   expect(isForeign(requireSandbox('drydock'))).toBe(true);
 });
 
 test('a file that storage format 1 opened and then set aside is foreign', async () => {
   await writeSetAside('theirs');
-  await migrateSetAside();
+  await openPage({ enters: false });
   expect(listSandboxes()).toMatchObject([{ title: 'Previous sandbox', foreign: true }]);
 });
 
 test("a foreign sandbox gets the learner's profile and runs dotfiles only once the learner has adopted it", async () => {
   const { id } = await importSandbox(await linkWith(''), { title: 'Link' });
-  const rights = () => [getsLearnerProfile, mayRunDotfiles].map((has) => has(requireSandbox(id), readSetting));
+  const rights = () => [getsLearnerProfile, mayRunDotfiles].map((has) => has(requireSandbox(id)));
   expect(rights()).toEqual([false, false]);
   adoptAsOwn(id);
   expect(rights()).toEqual([true, true]);
@@ -133,5 +134,5 @@ test("a scenario's dotfiles run only where the learner has agreed to its scripts
   const scenario = { title: 'Scenario', loginNode: 'controlplane', foreign: true };
   const agreed = await createSandbox(scenario);
   const restored = await createSandbox({ ...scenario, settings: { foreign: true } });
-  expect([agreed, restored].map((each) => mayRunDotfiles(each, readSetting))).toEqual([true, false]);
+  expect([agreed, restored].map((each) => mayRunDotfiles(each))).toEqual([true, false]);
 });

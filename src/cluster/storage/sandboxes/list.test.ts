@@ -1,38 +1,37 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { stubBrowser } from '../testing/browser.ts';
-import { presets } from './presets.ts';
+import { presets } from '../../sandbox/presets.ts';
+import { stubBrowser, unstubBrowser } from '../testing/browser.ts';
+import { addEntry, addOldEntry } from '../testing/entries.ts';
+import { openPage } from '../testing/page.ts';
+import { currentSandbox, keepSandbox, listSandboxes, renameSandbox } from './list.ts';
+import { missingSandbox } from './navigation.ts';
+import { readSetting } from './settings.ts';
 
-beforeEach(() => {
-  stubBrowser();
-  vi.stubGlobal('addEventListener', () => {});
-});
-afterEach(() => {
-  vi.unstubAllGlobals();
-  vi.resetModules();
-});
+beforeEach(() => void stubBrowser());
+afterEach(unstubBrowser);
 
-async function openTab(url: string) {
-  vi.resetModules();
+/** Resolves with the ID of the sandbox that it shows. */
+async function openTab(url: string): Promise<string> {
   sessionStorage.clear();
   vi.stubGlobal('location', new URL(url, 'https://drydock.test/'));
-  await (await import('./enter.ts')).enterSandbox();
-  return import('./list.ts');
+  await openPage();
+  return currentSandbox.id;
 }
 
-const sandbox = (id: string) => ({ id, title: id, created: 1, opened: 1, slot: 'lesson', isolated: true });
+const inSlot = { slot: 'lesson', isolated: true };
 
 test("a real cluster is never shown with the files of other people's content", async () => {
-  const { writeEntry } = await openTab('');
-  writeEntry({ id: 'sandbox-own', title: 'Own', created: 1, opened: 1 });
-  writeEntry({ id: 'drydock', title: 'Link', created: 2, opened: 2, foreign: true });
-  expect((await openTab('')).currentSandbox.id).toBe('drydock');
-  expect((await openTab('?window')).currentSandbox.id).toBe('sandbox-own');
+  await openTab('');
+  addEntry('sandbox-own', { title: 'Own', created: 1, opened: 1 });
+  addEntry('drydock', { title: 'Link', created: 2, opened: 2, foreign: true });
+  expect(await openTab('')).toBe('drydock');
+  expect(await openTab('?window')).toBe('sandbox-own');
 });
 
 test.each(Object.entries(presets))('?cluster=%s creates its preset once', async (slot, { config }) => {
-  const { currentSandbox, scopedKey } = await openTab(`?cluster=${slot}`);
-  expect(localStorage.getItem(scopedKey('drydock/config'))).toBe(JSON.stringify(config()));
-  expect((await openTab(`?cluster=${slot}`)).currentSandbox.id).toBe(currentSandbox.id);
+  const id = await openTab(`?cluster=${slot}`);
+  expect(readSetting('drydock/config')).toBe(JSON.stringify(config()));
+  expect(await openTab(`?cluster=${slot}`)).toBe(id);
 });
 
 test.each([
@@ -42,31 +41,30 @@ test.each([
   ['lesson', '#lesson/etcd-backup/2', ''],
   ['lesson', '#exam/cka/a', ''],
 ])('in a new browser, ?cluster=%s%s reports %j as missing', async (name, hash, missing) => {
-  expect(await openTab(`?cluster=${name}${hash}`)).toMatchObject({
-    missingSandbox: missing,
-    currentSandbox: { id: 'drydock' },
-  });
+  expect([await openTab(`?cluster=${name}${hash}`), missingSandbox]).toEqual(['drydock', missing]);
   expect(location.search + location.hash).toBe(hash);
 });
 
 test("a paper's URL opens no other paper's sandbox", async () => {
-  const { writeEntry } = await openTab('');
-  for (const id of ['a', 'b']) writeEntry({ ...sandbox(id), owner: `exam/cka/${id}` });
+  await openTab('');
+  for (const id of ['a', 'b']) addEntry(id, { ...inSlot, owner: `exam/cka/${id}` });
   for (const [hash, id] of Object.entries({
     'exam/cka/b': 'b',
     'exam/cka/a': 'a',
     'exam/cka/c': 'drydock',
     'lesson/x': 'drydock',
   }))
-    expect((await openTab(`?cluster=lesson#${hash}`)).currentSandbox.id).toBe(id);
+    expect(await openTab(`?cluster=lesson#${hash}`)).toBe(id);
 });
 
-test('keeping or renaming clears the disposable mark, also in a tab that does not know it', async () => {
-  const { writeEntry, keepSandbox, renameSandbox, listSandboxes } = await openTab('');
-  for (const id of ['untouched', 'kept', 'renamed', 'old']) writeEntry({ ...sandbox(id), disposable: true });
+test('keeping or renaming clears the disposable mark, also if an earlier release did it', async () => {
+  await openTab('');
+  for (const id of ['untouched', 'kept', 'renamed']) addEntry(id, { ...inSlot, disposable: true });
   keepSandbox('kept');
   renameSandbox('renamed', 'renamed - KEEP');
-  const key = 'drydock-clusters/old';
-  localStorage.setItem(key, JSON.stringify({ ...JSON.parse(localStorage.getItem(key) ?? ''), title: 'Mine' }));
-  expect(listSandboxes().filter(({ disposable }) => disposable)).toMatchObject([{ id: 'untouched' }]);
+  addOldEntry('sandbox-old', { ...inSlot, title: 'Task', disposableAs: 'Task' });
+  addOldEntry('sandbox-renamed', { ...inSlot, title: 'Mine', disposableAs: 'Task' });
+  await openTab('');
+  const disposable = listSandboxes().filter((each) => each.disposable);
+  expect(disposable.map(({ id }) => id).sort()).toEqual(['sandbox-old', 'untouched']);
 });

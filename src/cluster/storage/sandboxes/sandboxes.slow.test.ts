@@ -1,55 +1,40 @@
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { databaseNames } from '../../../env/indexeddb-connection.ts';
 import { randomHex, randomInt, seededRandom } from '../../../env/random.ts';
+import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
-import type { SandboxContent } from '../sandbox-file/sandbox-file.ts';
+import { type SandboxContent, sizeOfData, unpackSandbox } from '../../sandbox/sandbox-file.ts';
+import { openSandboxFiles } from '../files/files.ts';
+import { lessonProgress } from '../learner/progress.ts';
+import { records } from '../learner/records.ts';
+import { PageStorage } from '../page-storage.ts';
+import { exportSandbox } from '../sandbox-file/export.ts';
+import { addSandbox, createSandbox, duplicateSandbox, importSandbox, writeContent } from '../sandbox-file/import.ts';
 import { type Fault, stubBrowser } from '../testing/browser.ts';
-
-vi.resetModules();
-afterAll(() => void vi.resetModules());
-const { openIndexedDbDisk } = await import('../../../env/worker/indexeddb-disk.ts');
-const { PageStorage } = await import('../page-storage.ts');
-const { sizeOfData, unpackSandbox } = await import('../sandbox-file/sandbox-file.ts');
-const { collectLeftovers, erase } = await import('./delete.ts');
-const { withSandboxFiles } = await import('../files/files.ts');
-const { addSandbox, writeContent } = await import('../sandbox-file/import.ts');
-const {
-  createSandbox,
-  deleteSandbox,
-  duplicateSandbox,
-  exportSandbox,
-  importSandbox,
-  migrateSetAside,
-  NoSpaceError,
-  sizeOfSandbox,
-} = await import('../index.ts');
-const {
-  adoptSandboxes,
-  findSandbox,
-  homeSandbox,
-  keysUnder,
-  listSandboxes,
-  markOpened,
-  requireSandbox,
-  selectSandbox,
-} = await import('./list.ts');
-const { maintainSandboxes } = await import('./maintenance.ts');
-const { settingsOf } = await import('./settings.ts');
-const { fileWith, linkWith, markerOf, writeOldSandbox, writeSetAside } = await import('../testing/profile.ts');
+import { closePage } from '../testing/close-page.ts';
+import { openPage } from '../testing/page.ts';
+import { fileWith, linkWith, markerOf, writeOldSandbox, writeSetAside } from '../testing/profile.ts';
+import { collectLeftovers, deleteSandbox } from './delete.ts';
+import { findSandbox, listSandboxes, requireSandbox } from './list.ts';
+import { homeSandbox, selectSandbox } from './navigation.ts';
+import { settingsOf, storeSettings } from './settings.ts';
+import { NoSpaceError, sizeOfSandbox } from './space.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
 const storageOf = (name: string) => new PageStorage({ config: { name } } as WorkerCluster);
 const markers = async () => (await Promise.all(listSandboxes().map(markerOf))).sort();
-const storedNames = async () => [...keysUnder(''), ...(await indexedDB.databases()).map(({ name = '' }) => name)];
 const importFile = async (marker: string) => importSandbox(await fileWith(marker), { title: marker });
 
-/** Two page loads, more than a minute apart. */
-async function migrate() {
-  adoptSandboxes();
-  for (const sandbox of listSandboxes()) await withSandboxFiles(sandbox, () => {});
-  await migrateSetAside();
-  localStorage.setItem('drydock-migrated', localStorage.getItem('drydock-migrated')?.replace(/ .*/, ' 0') ?? '');
-  await migrateSetAside();
+async function storedNames(): Promise<string[]> {
+  const keys = (['claims', 'sandboxSettings'] as const).flatMap((store) => records.entries(store).map(([key]) => key));
+  return [...Object.keys(localStorage), ...keys, ...(await databaseNames())];
+}
+
+/** Loads the page, which lists no sandbox of its own, and runs its maintenance. */
+async function reload(): Promise<void> {
+  await openPage({ enters: false });
+  await collectLeftovers();
 }
 
 interface Scenario {
@@ -80,20 +65,6 @@ const scenarios: Record<string, (marker: string) => Promise<Scenario>> = {
       },
     };
   },
-  async switch(marker) {
-    const { id } = await importFile(marker);
-    localStorage.setItem(`${id}/drydock/history`, JSON.stringify([marker, 'y'.repeat(2000)]));
-    return {
-      async run() {
-        expect(new URL(selectSandbox(id)).searchParams.get('cluster') ?? homeSandbox()?.id).toBe(id);
-        markOpened();
-        await maintainSandboxes();
-      },
-      before: [marker],
-      after: [marker],
-      check: async () => expect((await settingsOf(id))['drydock/history']).toContain('yyy'),
-    };
-  },
   duplicate: async () => ({ run: () => duplicateSandbox('drydock'), before: [], after: ['main'] }),
   async delete(marker) {
     const { id } = await importFile(marker);
@@ -101,23 +72,8 @@ const scenarios: Record<string, (marker: string) => Promise<Scenario>> = {
   },
   async 'delete from format 1'(marker) {
     await writeOldSandbox(marker, 'lesson');
-    await withSandboxFiles({ id: `separate-${marker}` }, () => {});
+    await reload();
     return { run: () => deleteSandbox(`separate-${marker}`), before: [marker], after: [] };
-  },
-  async migrate(marker) {
-    await writeOldSandbox('lesson', 'lesson');
-    await writeSetAside(marker);
-    return {
-      run: migrate,
-      before: ['lesson'],
-      after: [marker, 'lesson'],
-      async check() {
-        await migrate();
-        expect(await markers()).toEqual([marker, 'lesson', 'main']);
-        expect(localStorage.getItem(`drydock/lesson/${marker}`)).toContain('task');
-        expect((await storedNames()).filter((name) => /disks-|drydock\/file\//.test(name))).toEqual([]);
-      },
-    };
   },
 };
 
@@ -132,6 +88,7 @@ describe.each(Object.entries(scenarios))(`%s, seed ${seed}`, (operation, prepare
         const faults = stubBrowser();
         await writeOldSandbox('main');
         localStorage.setItem('drydock/lesson/own', '{"passed":["task"]}');
+        await reload();
         const { run, before, after, check } = await prepare(randomHex(random, 8));
         faults.inject({ fault: fault === 'quota' && randomInt(random, 2) ? 'full' : fault, at });
         const error = await run().then(
@@ -140,18 +97,19 @@ describe.each(Object.entries(scenarios))(`%s, seed ${seed}`, (operation, prepare
         );
         reached = faults.count > at;
         if (error && (!reached || error.name === 'AssertionError')) throw error;
-        if (operation === 'delete' && fault === 'quota') expect(error, 'needs no space').toBeUndefined();
-        else if (!reached) expect(at).toBeGreaterThan(0);
+        if (operation.startsWith('delete') && fault === 'quota') expect(error, 'needs no space').toBeUndefined();
+        else if (!reached && operation !== 'save') expect(at).toBeGreaterThan(0);
 
         // The next page load crashes too, and the one after it succeeds.
         faults.inject({ fault: 'crash', at: randomInt(random, 8) });
-        await collectLeftovers(0).catch(() => {});
+        closePage();
+        await reload().catch(() => {});
         faults.inject();
-        await collectLeftovers(0);
+        await reload();
 
         const allowed = (error ? [before, after] : [after]).map((others) => [...others, 'main']);
         expect(allowed, `operation ${at}`).toContainEqual(await markers());
-        expect(localStorage.getItem('drydock/lesson/own')).toContain('task');
+        expect(lessonProgress.get('own').attempts['']?.passed).toEqual(['task']);
         const ids = (await storedNames()).flatMap((name) => /(sandbox|separate)-\w+/.exec(name)?.[0] ?? []);
         expect(
           ids.filter((id) => !findSandbox(id)),
@@ -169,15 +127,16 @@ describe('sandboxes', () => {
   beforeEach(async () => {
     faults = stubBrowser();
     await writeOldSandbox('main');
+    await reload();
   });
 
   test('a file includes files in localStorage that are not migrated for lack of space', async () => {
-    await exportSandbox('drydock');
     localStorage.setItem('drydock/file/late.txt', '"late"');
     const put = vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
       throw new DOMException('', 'QuotaExceededError');
     });
-    const { entries = [] } = await unpackSandbox(await exportSandbox('drydock').finally(() => put.mockRestore()));
+    await reload().finally(() => put.mockRestore());
+    const { entries = [] } = await unpackSandbox(await exportSandbox('drydock'));
     expect(entries.filter(({ content }) => content).map(({ path }) => path)).toEqual([
       '/home/you/a.txt',
       '/home/you/late.txt',
@@ -185,21 +144,18 @@ describe('sandboxes', () => {
   });
 
   test('saving warns if the page could not load its stored files', async () => {
-    await exportSandbox('drydock');
-    vi.resetModules();
     const open = vi.spyOn(indexedDB, 'open').mockImplementation(() => {
       throw new Error('connection lost');
     });
-    await (await import('../files/files.ts')).openSandboxFiles();
+    await openSandboxFiles();
     open.mockRestore();
     const onWarning = vi.fn();
-    await (await import('../sandbox-file/export.ts')).exportSandbox('drydock', { onWarning });
+    await exportSandbox('drydock', { onWarning });
     expect(onWarning).toHaveBeenCalledWith(expect.stringContaining('may be missing'));
   });
 
   test.each([
     ['/manifests', '/manifests on node-1 is not in the file'],
-    ['drydock/applied', 'The setting drydock/applied is not in the file'],
     ['images.json', 'No images are in the file: the browser has lost images.json'],
   ])('saving warns if the browser has lost %s', async (lost, warning) => {
     const { id } = await importFile('a');
@@ -219,23 +175,19 @@ describe('sandboxes', () => {
     expect(onWarning.mock.calls).toEqual([[expect.stringContaining(warning)]]);
   });
 
-  test('30 large links leave localStorage nearly empty', async () => {
+  test('30 large links leave nothing in localStorage', async () => {
     const link = await linkWith('#'.repeat(200_000));
     for (let i = 0; i < 29; i++) await importSandbox(link, { title: 'Link' });
     const { id, title } = await importSandbox(link, { title: 'Link' });
     expect(title).toBe('Link 30');
-    expect(
-      keysUnder('')
-        .map((key) => key + localStorage.getItem(key))
-        .join('').length,
-    ).toBeLessThan(50_000);
+    expect(Object.keys(localStorage)).toEqual(['drydock-learner']);
     expect(await sizeOfSandbox(id)).toBeGreaterThan(200_000);
-    expect((await settingsOf((await duplicateSandbox(id)).id))['drydock/arriving']).toContain('###');
+    expect(settingsOf((await duplicateSandbox(id)).id)['drydock/arriving']).toContain('###');
   });
 
   test('copies and forks of a scenario stay isolated, and its slot moves without deleting it', async () => {
     await writeOldSandbox('a', 'lesson');
-    adoptSandboxes();
+    await reload();
     const forkOf = requireSandbox('separate-a');
     for (const copy of [
       await duplicateSandbox(forkOf.id),
@@ -250,39 +202,37 @@ describe('sandboxes', () => {
     expect(await markerOf(requireSandbox(forkOf.id))).toBe('a');
   });
 
-  test('neither a copy, a fork, their originals nor a recovered sandbox is disposable', async () => {
+  test('neither a copy, a fork nor their originals are disposable', async () => {
     const content = await unpackSandbox(await fileWith('a'));
     const add = () =>
       addSandbox({ title: 'Task', disposable: true, foreign: false }, (each) => writeContent(each, content));
     const untouched = await add();
     await duplicateSandbox((await add()).id);
     await importSandbox(await fileWith('b'), { title: 'Fork', forkOf: await add() });
-    localStorage.removeItem(`drydock-clusters/${(await add()).id}`);
-    await collectLeftovers(0);
-    expect(listSandboxes()).toHaveLength(7);
+    expect(listSandboxes()).toHaveLength(6);
     expect(listSandboxes().filter(({ disposable }) => disposable)).toEqual([untouched]);
   });
 
   test('what format 1 stores after a migration is converted by the next, and replaces nothing', async () => {
     await writeOldSandbox('a', 'lesson');
     await writeSetAside('b');
-    await migrate();
+    await reload();
     await writeOldSandbox('c', 'lesson');
     await writeSetAside('d');
-    await migrate();
+    await reload();
     expect(await markers()).toEqual(['a', 'b', 'c', 'd', 'main']);
   });
 
   test('deleting the first sandbox spares progress and a set-aside sandbox that awaits migration', async () => {
     await writeSetAside('a');
-    localStorage.setItem('drydock/lesson/own', '{}');
+    localStorage.setItem('drydock/lesson/own', '{"passed":["task"]}');
     await deleteSandbox('drydock');
-    await erase('drydock');
-    await migrateSetAside();
+    await collectLeftovers();
+    await reload();
     expect(await markers()).toEqual(['a']);
-    expect(localStorage.getItem('drydock/lesson/own')).not.toBeNull();
+    expect(lessonProgress.get('own').attempts['']?.passed).toEqual(['task']);
     for (const { id } of listSandboxes()) await deleteSandbox(id);
-    await migrateSetAside();
+    await reload();
     expect(listSandboxes()).toEqual([]);
   });
 
@@ -290,12 +240,10 @@ describe('sandboxes', () => {
     await writeSetAside('a');
     await openIndexedDbDisk('drydock-aside').put('sandbox', new Uint8Array([1, 2, 3]));
     await deleteSandbox('drydock');
-    await erase('drydock');
-    expect((await storedNames()).sort()).toEqual([
-      'drydock-aside',
-      'drydock-clusters/drydock',
-      expect.stringContaining('drydock/drydock/disks-a/'),
-    ]);
+    await reload();
+    const names = (await storedNames()).filter((name) => !name.startsWith('drydock-learner'));
+    expect(names.filter((name) => !name.startsWith('drydock/drydock/disks'))).toEqual(['drydock-aside']);
+    expect(names).toContainEqual(expect.stringContaining('drydock/drydock/disks-a/'));
   });
 
   test('opening what setAside returns goes back instead of copying', async () => {
@@ -308,29 +256,15 @@ describe('sandboxes', () => {
 
   test('an import in progress is not collected', async () => {
     await addSandbox({ title: 'Slow', foreign: false }, async ({ id }) => {
-      localStorage.setItem(`${id}/drydock/namespace`, '"a"');
-      await collectLeftovers(0);
-      expect(await settingsOf(id)).toEqual({ 'drydock/namespace': '"a"' });
+      await storeSettings(id, { 'drydock/namespace': '"a"' });
+      await collectLeftovers();
+      expect(settingsOf(id)).toEqual({ 'drydock/namespace': '"a"' });
     });
-  });
-
-  test('a complete sandbox is listed again, wherever a browser crash cuts off its localStorage writes', async () => {
-    const setItem = vi.spyOn(localStorage, 'setItem');
-    const sandbox = await importFile('a');
-    const writes = [...setItem.mock.calls];
-    setItem.mockRestore();
-    const settings = await settingsOf(sandbox.id);
-    for (let flushed = 0; flushed <= writes.length; flushed++) {
-      for (const [key] of writes) localStorage.removeItem(key);
-      for (const [key, value] of writes.slice(0, flushed)) localStorage.setItem(key, value);
-      await collectLeftovers(0);
-      expect([findSandbox(sandbox.id), await settingsOf(sandbox.id)]).toEqual([sandbox, settings]);
-    }
-    expect(await markers()).toEqual(['a', 'main']);
   });
 
   test('saving an idle sandbox works on full storage, even if it never ran', async () => {
     await writeOldSandbox('old', 'lesson');
+    await reload();
     const idle = [await importFile('a'), requireSandbox('separate-old'), await createSandbox({ title: 'Empty' })];
     faults.inject({ fault: 'full', at: 0 });
     const files = await Promise.all(idle.map(({ id }) => exportSandbox(id)));
@@ -353,14 +287,14 @@ describe('sandboxes', () => {
   test('a link opens on a manifest', async () => {
     const files = { '.bashrc': '', 'a/b.yaml': 'kind: Pod', 'values.yaml': '', 'web.yaml': 'kind: Pod' };
     const { id } = await importSandbox(await linkWith('', files), { title: '' });
-    expect(await settingsOf(id)).toMatchObject({ 'drydock/file-open': '"web.yaml"' });
+    expect(settingsOf(id)).toMatchObject({ 'drydock/file-open': '"web.yaml"' });
   });
 
   test.each(['first', 'last'])('a copy that is cancelled after its %s bytes leaves nothing', async (when) => {
     const controller = new AbortController();
     const onProgress = (done: number, total: number) => (when === 'first' || done === total) && controller.abort();
     await expect(duplicateSandbox('drydock', { signal: controller.signal, onProgress })).rejects.toThrow('aborted');
-    await collectLeftovers(0);
+    await collectLeftovers();
     expect((await storedNames()).join()).not.toContain('sandbox-');
   });
 
@@ -370,17 +304,6 @@ describe('sandboxes', () => {
       expect(deleteSandbox('drydock')).rejects.toThrow('"My sandbox" is open in another tab'),
     );
     expect(await markers()).toEqual(['main']);
-  });
-
-  test('a full localStorage is told apart from a full disk', async () => {
-    const file = await fileWith('a');
-    // The first write reserves the ID in localStorage, and the second creates a database.
-    const fullAt = (at: number) => {
-      faults.inject({ fault: 'full', at });
-      return importSandbox(file, { title: 'a' });
-    };
-    await expect(fullAt(0)).rejects.toMatchObject({ isLocalStorage: true, message: expect.stringMatching(/5 MB/) });
-    await expect(fullAt(1)).rejects.toMatchObject({ name: 'NoSpaceError', isLocalStorage: false });
   });
 
   test('when storage is full, importing says so and deleting works', async () => {

@@ -1,103 +1,67 @@
-// A sandbox's "drydock/..." settings. They are written to localStorage, which is synchronous but holds only 5 MB. While
-// a sandbox is not running, its large values are archived in IndexedDB, and a placeholder takes their place.
+// A sandbox's settings. They are stored under its ID, as texts under the "drydock/..." keys of a sandbox file.
 
-import { hasErrorName } from '../../../env/indexeddb-connection.ts';
-import { dataOf, firstId } from '../names.ts';
-import { siteStorage } from '../site/site-storage.ts';
-import { isSandboxKey, isWork, settingPrefix, storeOfSetting } from '../stores.ts';
-import { currentSandbox, keysUnder, scopedKey, unscopedKey } from './list.ts';
+import { attempt } from '../../../lib/errors.ts';
+import type { ClusterConfig } from '../../config/config.ts';
+import { storedConfig } from '../../sandbox/stored-config.ts';
+import { type Change, type LearnerDatabase, put, records, watchStore } from '../learner/records.ts';
+import { currentSandbox } from './list.ts';
 
 export type Settings = Record<string, string>;
 
-const placeholder = '@';
-const maxLength = 1024;
-/** Even an inline setting has a limit, because it may come from a file. */
-const maxInlineLength = 32_768;
-const isLarge = (key: string, value: string) =>
-  value.length > (storeOfSetting(key).inline ? maxInlineLength : maxLength);
-/** The current sandbox's settings at the last `loadSettings`. */
-let loaded: Settings = {};
+const prefix = 'drydock/';
 
-const openArchive = async (id: string) =>
-  (await import('../../../env/worker/indexeddb-disk.ts')).openIndexedDbDisk(`${dataOf(id)}settings`);
+export const recordKeyOf = (id: string, key: string): string => `${id} ${key}`;
 
-/** `keys`: all of this site's keys in localStorage. */
-export function settingKeys(id: string, keys = keysUnder('')): string[] {
-  const prefix = id === firstId ? settingPrefix : `${id}/`;
-  return keys
-    .filter((stored) => stored.startsWith(prefix))
-    .map((stored) => unscopedKey(stored, id) ?? '')
-    .filter(isSandboxKey);
+export function settingsOf(id: string, database: LearnerDatabase = records): Settings {
+  const start = recordKeyOf(id, '');
+  const own = database.entries('sandboxSettings').filter(([key]) => key.startsWith(start));
+  return Object.fromEntries(own.map(([key, text]) => [key.slice(start.length), text]));
 }
 
-/** The values in localStorage, including placeholders. */
-export const inlineSettings = (id: string, keys?: string[]): Settings =>
-  Object.fromEntries(settingKeys(id, keys).map((key) => [key, siteStorage.getItem(scopedKey(key, id)) ?? '']));
+/** Undefined removes a setting. */
+export const changingSettings = (id: string, settings: Partial<Settings>): Change[] =>
+  Object.entries(settings).map(([key, text]) => put('sandboxSettings', recordKeyOf(id, key), text));
 
-/** Leaves out an archived value that the browser has lost, and passes its key to `onLost`. */
-export async function settingsOf(id: string, onLost?: (key: string) => void): Promise<Settings> {
-  const settings = inlineSettings(id);
-  const archived = Object.keys(settings).filter((key) => settings[key] === placeholder);
-  if (archived.length === 0) return settings;
-  const archive = await openArchive(id);
-  for (const key of archived) {
-    const bytes = await archive.get(key);
-    if (bytes) settings[key] = new TextDecoder().decode(bytes);
-    else {
-      delete settings[key];
-      onLost?.(key);
-    }
-  }
-  return settings;
+/** Stores settings durably and together. Rejects if storage is full. */
+export const storeSettings = (id: string, settings: Partial<Settings>): Promise<void> =>
+  records.commit(changingSettings(id, settings));
+
+export const readSetting = (key: string, id = currentSandbox.id): string | null =>
+  records.get('sandboxSettings', recordKeyOf(id, key)) ?? null;
+
+export function writeSetting(key: string, text: string | undefined, id = currentSandbox.id): void {
+  if (text !== (readSetting(key, id) ?? undefined)) records.write(...changingSettings(id, { [key]: text }));
 }
 
-/** Makes archived values available to `readSetting`. */
-export async function loadSettings(): Promise<void> {
-  loaded = await settingsOf(currentSandbox.id);
+/** `values`: JSON values, by name without the prefix. */
+export const asSettings = (values: Record<string, unknown>): Settings =>
+  Object.fromEntries(
+    Object.entries(values).flatMap(([name, value]) =>
+      value === undefined ? [] : [[prefix + name, JSON.stringify(value)]],
+    ),
+  );
+
+/** A JSON setting, or `otherwise` if it is missing or unreadable. */
+export function readStored<T>(name: string, otherwise: T, id?: string): T {
+  const value = attempt(() => JSON.parse(readSetting(prefix + name, id) ?? ''));
+  return value === undefined ? otherwise : value;
 }
 
-/**
- * A setting of a sandbox or the learner. Null if it is missing or storage is blocked. Of another sandbox, only small and
- * `inline` settings can be read.
- */
-export function readSetting(key: string, id = currentSandbox.id): string | null {
-  try {
-    const value = siteStorage.getItem(scopedKey(key, id));
-    if (value !== placeholder) return value;
-    return id === currentSandbox.id ? (loaded[key] ?? null) : null;
-  } catch {
-    return null;
-  }
-}
+export const writeStored = (name: string, value: unknown, id?: string): void =>
+  writeSetting(prefix + name, JSON.stringify(value), id);
 
-/** Returns false if storage is blocked, or if it is full and the setting is not the learner's work. */
-export function writeSetting(key: string, value: string, id = currentSandbox.id): boolean {
-  try {
-    siteStorage.setItem(scopedKey(key, id), value);
-    return true;
-  } catch (error) {
-    if (!isWork(key) || !hasErrorName(error, ['QuotaExceededError'])) return false;
-    siteStorage.holdItem(scopedKey(key, id), value);
-    return true;
-  }
-}
+export const removeStored = (name: string, id?: string): void => writeSetting(prefix + name, undefined, id);
 
-/** Writes settings, and archives the large ones, which `readSetting` misses until `loadSettings`. Needs the sandbox's lock. */
-export async function storeSettings(id: string, settings: Settings): Promise<void> {
-  const archive = await openArchive(id);
-  for (const [key, value] of Object.entries(settings)) {
-    const isArchived = isLarge(key, value);
-    if (isArchived) await archive.put(key, new TextEncoder().encode(value));
-    siteStorage.setItem(scopedKey(key, id), isArchived ? placeholder : value);
-  }
-}
+export const configOf = (id?: string): ClusterConfig => storedConfig((key) => readSetting(key, id));
 
-/** The values in localStorage that `storeSettings` would archive. */
-export const largeSettings = (id: string, keys?: string[]): Settings =>
-  Object.fromEntries(Object.entries(inlineSettings(id, keys)).filter(([key, value]) => isLarge(key, value)));
+/** The names that begin with `under`, such as "lesson-state/". */
+export const storedKeys = (under: string, id = currentSandbox.id): string[] =>
+  Object.keys(settingsOf(id))
+    .map((key) => key.slice(prefix.length))
+    .filter((name) => name.startsWith(under));
 
-/** What a file or a copy carries: no keys, Docker hosts, external etcd or settings of the learner. */
-export const isPortable = (key: string): boolean => storeOfSetting(key).backup === 'file';
-
-export const portableSettings = (settings: Settings): Settings =>
-  Object.fromEntries(Object.entries(settings).filter(([key]) => isPortable(key)));
+/** Calls back when another tab changes a setting of the current sandbox, until the returned function is called. */
+export const onOtherTab = (name: string, callback: () => void): (() => void) =>
+  watchStore('sandboxSettings', (key, isOwn) => {
+    if (!isOwn && key === recordKeyOf(currentSandbox.id, prefix + name)) callback();
+  });

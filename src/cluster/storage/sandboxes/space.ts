@@ -8,11 +8,8 @@ import { sizeOfJournals } from '../../../env/worker/journal.ts';
 import { FileError } from '../../../files/file-system.ts';
 import { sizeOfFileTree } from '../../../files/indexeddb.ts';
 import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
-import { filesDatabaseOf } from '../names.ts';
-import { LocalStorageFullError, siteStorage } from '../site/site-storage.ts';
-import { databasesOf } from '../stores.ts';
-import { scopedKey } from './list.ts';
-import { settingKeys } from './settings.ts';
+import { databasesOf, filesDatabaseOf } from '../names.ts';
+import { settingsOf } from './settings.ts';
 
 /** Matches the name of a volume's database, whose records are chunks. */
 const volumeDatabase = /\/disks[^/]*\//;
@@ -22,24 +19,20 @@ export class NoSpaceError extends Error {
   /** Bytes, if known. */
   readonly needed: number | undefined;
   readonly free: number | undefined;
-  /** Whether it is localStorage that is full. Free disk space does not help then. */
-  readonly isLocalStorage: boolean;
 
-  constructor(sizes?: { needed: number; free: number }, cause?: LocalStorageFullError) {
+  constructor(sizes?: { needed: number; free: number }) {
     super(
       sizes
         ? `its data needs ${formatMegabytes(sizes.needed)}, but this browser has only ${formatMegabytes(sizes.free)} free for this site`
-        : (cause?.message ?? "no space left in this browser's storage for this site"),
+        : "no space left in this browser's storage for this site",
     );
     this.needed = sizes?.needed;
     this.free = sizes?.free;
-    this.isLocalStorage = cause !== undefined;
   }
 }
 
 /** For `catch`: gives the quota errors of all stores one type. */
 export function rethrowNoSpace(error: unknown): never {
-  if (error instanceof LocalStorageFullError) throw new NoSpaceError(undefined, error);
   const isFull = hasErrorName(error, ['QuotaExceededError', 'FullDiskError']);
   const isFileSystemFull = error instanceof FileError && error.code === 'ENOSPC';
   if (isFull || isFileSystemFull) throw new NoSpaceError();
@@ -55,7 +48,7 @@ export async function checkSpace(needed: number): Promise<void> {
 /** Approximate bytes, before the browser's compression. */
 export async function sizeOfSandbox(id: string): Promise<number> {
   const isOwn = (disk: string) => databasesOf(id).some((prefix) => disk.startsWith(prefix));
-  let size = sizeOf(settingKeys(id).map((key) => siteStorage.getItem(scopedKey(key, id))));
+  let size = sizeOf(Object.values(settingsOf(id)));
   size += await sizeOfJournals(journalFolder, isOwn);
   for (const { name = '' } of await indexedDB.databases()) {
     if (!isOwn(name)) continue;

@@ -3,10 +3,8 @@
 // A sandbox is foreign if its content came from someone else: a link, an opened file or an imported lesson. The mark is
 // in its list entry, which no link or sandbox file can set.
 
-import { settingPrefix } from '../stores.ts';
-import { courseClusterMark, othersWorkKey } from './kinds.ts';
-import type { Sandbox } from './list.ts';
-import type { readSetting } from './settings.ts';
+import { courseClusterMark, othersWorkKey, type Sandbox } from '../../sandbox/kinds.ts';
+import { readStored } from './settings.ts';
 
 export const isForeign = ({ foreign }: Sandbox): boolean => foreign === true;
 
@@ -33,16 +31,13 @@ export const needsHostApproval = (sandbox: Sandbox): boolean => isForeign(sandbo
 export const getsLearnerProfile = (sandbox: Sandbox): boolean =>
   !isForeign(sandbox) && !sandbox.owner?.startsWith('exam/') && !sandbox.loginNode;
 
-const isOthersWork = ({ id }: Sandbox, read: typeof readSetting) => Boolean(read(settingPrefix + othersWorkKey, id));
+const isOthersWork = ({ id }: Sandbox) => readStored(othersWorkKey, false, id);
 
 /** Whether its assignment programs are working copies of the learner's. In an imported lesson, the learner writes them. */
-export const sharesPrograms = (sandbox: Sandbox, read: typeof readSetting): boolean =>
-  !isForeign(sandbox) || !isOthersWork(sandbox, read);
+export const sharesPrograms = (sandbox: Sandbox): boolean => !isForeign(sandbox) || !isOthersWork(sandbox);
 
 /** Whether the learner has agreed to a scenario's scripts and downloads there. Anyone's backup can claim to hold one. */
-export const isAgreedScenario = (sandbox: Sandbox, read: typeof readSetting): boolean =>
-  Boolean(sandbox.loginNode) && !isOthersWork(sandbox, read);
+export const isAgreedScenario = (sandbox: Sandbox): boolean => Boolean(sandbox.loginNode) && !isOthersWork(sandbox);
 
 /** Whether its dotfiles are run. Those of a scenario come from its scripts. */
-export const mayRunDotfiles = (sandbox: Sandbox, read: typeof readSetting): boolean =>
-  !isForeign(sandbox) || isAgreedScenario(sandbox, read);
+export const mayRunDotfiles = (sandbox: Sandbox): boolean => !isForeign(sandbox) || isAgreedScenario(sandbox);

@@ -1,17 +1,23 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { splitLessons } from '../../learner/imported-lesson.ts';
 import { stubBrowser } from '../testing/browser.ts';
+
+/** Stores the changes of the page that was loaded last. */
+let flush = async () => true;
 
 beforeEach(() => {
   stubBrowser();
   vi.stubGlobal('addEventListener', () => {});
 });
-afterEach(() => {
+afterEach(async () => {
+  await flush();
   vi.unstubAllGlobals();
   vi.resetModules();
 });
 
 /** Loads the page in the same tab: a course with this ID, or a plain site. */
 async function visit(url: string, id?: string) {
+  await flush();
   vi.resetModules();
   vi.stubGlobal('location', new URL(url, 'https://drydock.test/'));
   const querySelector = () => id && { content: 'course/0.json', dataset: { id } };
@@ -19,22 +25,18 @@ async function visit(url: string, id?: string) {
     'document',
     Object.assign(new EventTarget(), { baseURI: location.href, title: `Title of ${id}`, querySelector }),
   );
-  await (await import('../sandboxes/enter.ts')).enterSandbox();
+  await (await import('../testing/page.ts')).openPage();
+  const storage = await import('../index.ts');
+  flush = storage.unsaved.flush;
   return {
-    ...(await import('../backup/create.ts')),
+    ...storage,
+    ...(await import('../operations.ts')),
+    ...(await import('../../browser/site.ts')),
     ...(await import('../backup/file.ts')),
-    ...(await import('../backup/learner.ts')),
-    ...(await import('../backup/origin.ts')),
-    ...(await import('../backup/restore.ts')),
-    ...(await import('./course.ts')),
-    ...(await import('../sandboxes/delete.ts')),
-    ...(await import('../index.ts')),
+    ...(await import('../learner/learner-data.ts')),
     ...(await import('../learner/programs.ts')),
-    ...(await import('../learner/progress.ts')),
-    ...(await import('../sandboxes/list.ts')),
-    ...(await import('./other-sites.ts')),
-    ...(await import('../sandboxes/settings.ts')),
-    ...(await import('./site-storage.ts')),
+    ...(await import('../sandboxes/delete.ts')),
+    ...(await import('../testing/old-progress.ts')),
     ...(await import('../testing/profile.ts')),
   };
 }
@@ -42,14 +44,11 @@ type Site = Awaited<ReturnType<typeof visit>>;
 
 /** Stores every kind of learner data, and returns a new sandbox. */
 async function work(site: Site, marker: string) {
-  const settings = {
-    'lesson/course.lab': { format: 4, passed: [marker] },
-    'review/course.lab': { format: 1, items: { [marker]: { reviews: 1, recalls: 1, time: 1 } } },
-    'exam-results/1': { paper: marker },
-    'lessons-brought': { name: marker, texts: { 'a/lesson.md': marker } },
-    class: { code: marker },
-  };
-  for (const [key, value] of Object.entries(settings)) site.writeSetting(`drydock/${key}`, JSON.stringify(value));
+  site.lessonProgress.add('course.lab', site.oldProgress({ passed: [marker] }));
+  site.lessonProgress.addReviews('course.lab', { [marker]: { reviews: 1, recalls: 1, time: 1 } });
+  site.examResults.set('1', { paper: marker });
+  await site.importedLessons.change(() => splitLessons({ 'a/lesson.md': marker }, marker));
+  site.learnerSettings.set('class', { code: marker, key: 'k' });
   await site.updateProgram('replicaset', ({ versions }) =>
     versions.push({ lesson: 'assignment-replicaset', source: marker, saved: 1, origin: '' }),
   );
@@ -57,12 +56,10 @@ async function work(site: Site, marker: string) {
 }
 
 async function kindsWith(site: Site, marker: string): Promise<string[]> {
-  const kinds: string[] = [];
-  for (const [kind, { data }] of Object.entries(site.learnerData))
-    if (JSON.stringify(await data.export()).includes(marker)) kinds.push(kind);
-  return kinds;
+  const data = Object.entries(site.exportLearnerData(await site.allPrograms()));
+  return data.filter(([, value]) => JSON.stringify(value).includes(marker)).map(([kind]) => kind);
 }
-const allKinds = ['importedLessons', 'progress', 'review', 'programs', 'examResults', 'class'];
+const allKinds = ['settings', 'lessons', 'reviews', 'examResults', 'programs', 'importedLessons'];
 const titles = (site: Site) =>
   site
     .listSandboxes()
@@ -78,30 +75,29 @@ test.each([
 ])('the work at %s (%s) is out of reach of %s (%s)', async (path, id, otherPath, otherId) => {
   const own = await visit(path, id);
   const sandbox = await work(own, 'mine');
-  own.writeSetting('drydock/zoom', '2');
   expect(await kindsWith(own, 'mine')).toEqual(allKinds);
 
   const other = await visit(otherPath, otherId);
-  await other.collectLeftovers(0);
+  await other.collectLeftovers();
   expect(titles(other)).toEqual(['My sandbox']);
   expect(other.currentSandbox.id).not.toBe(own.currentSandbox.id);
   expect(await kindsWith(other, 'mine')).toEqual([]);
-  expect(await other.learnerData.preferences.data.export()).toEqual({ 'drydock/zoom': 2 });
 
   await other.deleteSandbox((await work(other, 'theirs')).id);
-  await other.erase(other.currentSandbox.id);
-  other.removeProgress({ id: 'course.lab', source: '' });
-  expect(await own.markerOf(sandbox)).toBe('mine');
-  expect(own.readSetting('drydock/lesson/course.lab')).toContain('mine');
-  expect([await kindsWith(own, 'mine'), await kindsWith(own, 'theirs')]).toEqual([allKinds, []]);
+  await other.eraseData(other.currentSandbox.id);
+  other.lessonProgress.remove({ id: 'course.lab', source: '' });
+  const reloaded = await visit(path, id);
+  expect(await reloaded.markerOf(sandbox)).toBe('mine');
+  expect([await kindsWith(reloaded, 'mine'), await kindsWith(reloaded, 'theirs')]).toEqual([allKinds, []]);
 });
 
-test('a course recovers its sandboxes after losing localStorage, under the names of format 1', async () => {
+test('a course keeps its sandboxes after losing Web Storage, and the first has the ID of earlier releases', async () => {
   await work(await visit('/a/', 'x'), 'mine');
   localStorage.clear();
+  sessionStorage.clear();
   const site = await visit('/a/index.html', 'x');
-  expect(site.allNames()).toEqual(['drydock-course/%2Fa%2Fx/drydock-clusters/sandbox-363e429cb38f0cfa']);
-  await site.collectLeftovers(0);
+  expect(site.currentSandbox.id).toBe('sandbox-363e429cb38f0cfa');
+  await site.collectLeftovers();
   expect(titles(site)).toEqual(['My sandbox', 'mine']);
 });
 
@@ -115,16 +111,17 @@ test("a preset's or lesson's slot names a sandbox of this site", async () => {
 
 test("a course does not migrate a plain site's sandboxes of format 1", async () => {
   const course = await visit('/', 'x');
-  course.writeSetting('drydock/zoom', '2');
+  localStorage.setItem('drydock/zoom', '2');
   localStorage.setItem('drydock-journal/1/database/tab', '[]');
-  expect(course.otherSiteKeys()).toEqual([]);
+  expect(await course.otherSiteKeys()).toEqual([]);
   await course.writeOldSandbox('main');
   await course.writeOldSandbox('exam', 'lesson');
   await course.writeSetAside('aside');
-  await course.migrateSetAside();
-  expect([titles(course), course.otherSiteKeys()]).toEqual([['My sandbox'], ['']]);
+  const reloaded = await visit('/', 'x');
+  expect([titles(reloaded), await reloaded.otherSiteKeys()]).toEqual([['My sandbox'], ['']]);
+  const newCourse = await visit('/', 'y');
+  expect([titles(newCourse), newCourse.learnerSettings.get('zoom')]).toEqual([['My sandbox'], 2]);
   const plain = await visit('/');
-  await plain.migrateSetAside();
   expect((await Promise.all(plain.listSandboxes().map(plain.markerOf))).sort()).toEqual(['aside', 'exam', 'main']);
 });
 
@@ -135,7 +132,7 @@ test.each([
 ])('after the ID changes from %s to %s, a backup or file carries the earlier work over', async (before, after, key) => {
   const { id } = await work(await visit('/a/', before), 'mine');
   const site = await visit('/a/', after);
-  expect(site.otherSiteKeys()).toEqual([key]);
+  expect(await site.otherSiteKeys()).toEqual([key]);
   site.selectSite(key);
   const earlier = await visit('/a/', after);
   expect(earlier.siteCourse).toBeUndefined();
@@ -150,38 +147,38 @@ test.each([
 
 test.each([undefined, 'old'])('a course points to the work of the site that it replaced (%s) once', async (before) => {
   await visit('/a/b/', 'neighbour');
-  expect((await visit('/a/', 'new')).hasEarlierWork()).toBe(false);
+  expect(await (await visit('/a/', 'new')).hasEarlierWork()).toBe(false);
   await visit('/a/', before);
   const site = await visit('/a/', 'new');
-  expect(site.hasEarlierWork()).toBe(true);
-  site.acknowledgeEarlierWork();
-  expect((await visit('/a/?cluster=racks', 'new')).hasEarlierWork()).toBe(false);
-  expect((await visit('/a/', 'newer')).hasEarlierWork()).toBe(true);
+  expect(await site.hasEarlierWork()).toBe(true);
+  await site.acknowledgeEarlierWork();
+  expect(await (await visit('/a/?cluster=racks', 'new')).hasEarlierWork()).toBe(false);
+  expect(await (await visit('/a/', 'newer')).hasEarlierWork()).toBe(true);
 });
 
 test("a backup names the lessons that another course's may be mistaken for, and can leave them out", async () => {
   const cloud = await visit('/cloud/', 'course');
   await work(cloud, 'cloud');
-  cloud.writeSetting('drydock/lesson/probes', '{"format":4,"passed":["bundled"]}');
+  cloud.lessonProgress.add('probes', cloud.oldProgress({ passed: ['bundled'] }));
   const backup = await cloud.openBackup((await cloud.createBackup()).file);
   const { site: _, ...early } = backup;
-  expect([backup, early].map((each) => cloud.originOf(each).foreignLessons)).toEqual([[], ['lab']]);
+  expect([backup, early].map((each) => cloud.originOfBackup(each).foreignLessons)).toEqual([[], ['lab']]);
   const { origin: _origin, ...withoutOrigin } = backup;
-  expect(cloud.originOf(withoutOrigin).foreignLessons).toEqual([]);
+  expect(cloud.originOfBackup(withoutOrigin).foreignLessons).toEqual([]);
   // Two teachers may both keep the default ID, and publish at the same path.
   vi.stubGlobal('location', new URL('https://elsewhere.test/cloud/'));
-  expect(cloud.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: false });
+  expect(cloud.originOfBackup(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: false });
 
   const other = await visit('/networks/', 'course');
-  expect(other.originOf(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: true });
+  expect(other.originOfBackup(backup)).toMatchObject({ foreignLessons: ['lab'], isOtherCourse: true });
   const namesakes = [['course.lab', 'course.web'], ['course.web'], undefined].map(
-    (ids) => other.originOf(backup, ids).namesakes,
+    (ids) => other.originOfBackup(backup, ids).namesakes,
   );
   expect(namesakes).toEqual([['lab'], [], ['lab']]);
   expect(other.siteTitle(backup.site!, backup.courseTitle)).toBe('Course “Title of course” at /cloud/');
-  await other.restoreBackup(other.selectData(backup, { personal: true, courseLessons: false }));
-  expect(other.keysUnder('drydock/lesson/').filter((key) => !key.includes('~'))).toEqual(['drydock/lesson/probes']);
-  expect(other.keysUnder('drydock/review/')).toEqual([]);
+  await other.restoreBackup(backup, { takesLesson: (lesson) => !lesson.startsWith(other.ownIdPrefix) });
+  const { lessons, reviews } = other.exportLearnerData([]);
+  expect([Object.keys(lessons), reviews]).toEqual([['probes'], {}]);
   await other.restoreBackup(await other.openBackup(await other.packBackup(early)));
   expect(await kindsWith(other, 'cloud')).toEqual(allKinds);
 });
@@ -189,24 +186,24 @@ test("a backup names the lessons that another course's may be mistaken for, and 
 test("a classmate's backup is recognised by its name, and can be restored without their work", async () => {
   const theirs = await visit('/');
   await work(theirs, 'theirs');
-  theirs.writeSetting('drydock/student-name', '"Zoë"');
-  theirs.writeSetting('drydock/exam-extra-time', '50');
+  theirs.learnerSettings.set('name', 'Zoë');
+  theirs.learnerSettings.set('exam-extra-time', 50);
   const backup = await theirs.openBackup((await theirs.createBackup()).file);
   stubBrowser();
   const site = await visit('/');
-  const verdicts = ['', 'zoe ', 'Ada'].map((name) => {
-    site.writeSetting('drydock/student-name', JSON.stringify(name));
-    return site.originOf(backup).isSomeoneElses;
+  const verdicts = ['', 'zoe', 'Ada'].map((name) => {
+    site.learnerSettings.set('name', name);
+    return site.originOfBackup(backup).isSomeoneElses;
   });
   expect(verdicts).toEqual([false, false, true]);
-  const { merged } = await site.restoreBackup(site.selectData(backup, { personal: false, courseLessons: true }));
+  const { merged } = await site.restoreBackup(backup, { isOthersWork: true });
   expect(merged).toEqual(['imported lessons']);
 });
 
 test("someone else's sitting stays theirs in a file, a backup and later copies", async () => {
   const theirs = await visit('/');
   const { id, title } = await work(theirs, 'theirs');
-  theirs.siteStorage.setItem(theirs.scopedKey('drydock/exam-sitting', id), '{"began":1,"tasks":[],"flagged":[]}');
+  theirs.writeStored('exam-sitting', { began: 1, tasks: [], flagged: [] }, id);
   const [file, backup] = [await theirs.exportSandbox(id), await theirs.openBackup((await theirs.createBackup()).file)];
   stubBrowser();
   const site = await visit('/');
@@ -218,7 +215,7 @@ test("someone else's sitting stays theirs in a file, a backup and later copies",
     await site.duplicateSandbox(opened.id),
     await site.importSandbox(file, { title: 'Mine' }),
   ];
-  const marks = copies.map((each) => site.inlineSettings(each.id)['drydock/exam-foreign']);
-  expect(marks).toEqual(['true', 'true', 'true', undefined]);
+  const marks = copies.map((each) => site.readStored('exam-foreign', false, each.id));
+  expect(marks).toEqual([true, true, true, false]);
   expect((await site.restoreBackup(backup, { isOthersWork: true })).added).toEqual([]);
 });

@@ -1,43 +1,41 @@
 // Finds and opens the work that other sites stored at this origin. They may have been replaced, renamed or moved.
 
+import { databaseNames } from '../../../env/indexeddb-connection.ts';
 import { attempt } from '../../../lib/errors.ts';
-import { readSetting, writeSetting } from '../sandboxes/settings.ts';
-import { findStore } from '../stores.ts';
-import { coursePrefix, otherSiteSetting, ownSiteKey, siteKey } from './course.ts';
-import { allNames } from './site-storage.ts';
+import { coursePrefix, otherSiteSetting, ownSiteKey, prefixOfSite, siteKey } from '../../browser/site.ts';
+import { learnerDatabasePrefix } from '../learner/identity.ts';
+import { learnerSettings } from '../learner/settings.ts';
+import { hasOldKeys, isOldKey, isSharedKey, localKeys } from '../legacy/detect.ts';
 
-function isWork(name: string): boolean {
-  const backup = findStore('localStorage', name)?.backup;
-  // A journal has no prefix on any site, because it is named after its sandbox.
-  return backup !== undefined && backup !== 'preferences' && !name.startsWith('drydock-journal/');
-}
+const prefixOf = (name: string) => coursePrefix.exec(name)?.[0] ?? '';
 
-export function otherSiteKeys(): string[] {
-  const keys = new Set<string>();
-  for (const name of allNames().filter(isWork)) {
-    // A site without a course has no prefix, and the empty key.
-    const encoded = coursePrefix.exec(name)?.[1] ?? '';
-    const key = attempt(() => decodeURIComponent(encoded));
-    if (key !== undefined && key !== siteKey && key !== ownSiteKey) keys.add(key);
-  }
-  return [...keys].sort();
+export async function otherSiteKeys(): Promise<string[]> {
+  const names = [
+    ...(await databaseNames().catch(() => [])).filter((name) =>
+      name.startsWith(prefixOf(name) + learnerDatabasePrefix),
+    ),
+    ...localKeys().filter((name) => !isSharedKey(name) && isOldKey(name, prefixOf(name))),
+  ];
+  // A site without a course has no prefix, and the empty key.
+  const keys = names.flatMap((name) => attempt(() => decodeURIComponent(coursePrefix.exec(name)?.[1] ?? '')) ?? []);
+  return [...new Set(keys)].filter((key) => key !== siteKey && key !== ownSiteKey).sort();
 }
 
 const pathOf = (key: string) => key.slice(0, key.lastIndexOf('/') + 1);
 
 /** The sites that this course may have replaced. The path of a plain site is not stored. */
-const earlierSiteKeys = () => otherSiteKeys().filter((key) => !key || pathOf(key) === pathOf(ownSiteKey));
-
-const acknowledgedKey = 'drydock/earlier-sites';
-const acknowledgedSites = () => JSON.parse(readSetting(acknowledgedKey) ?? '[]');
+const earlierSiteKeys = async () => (await otherSiteKeys()).filter((key) => !key || pathOf(key) === pathOf(ownSiteKey));
 
 /** Whether there is work from such a site that the learner has not been told about. */
-export const hasEarlierWork = (): boolean =>
-  earlierSiteKeys().some((key) => !attempt(() => acknowledgedSites().includes(key)));
+export const hasEarlierWork = async (): Promise<boolean> =>
+  (await earlierSiteKeys()).some((key) => !learnerSettings.get('earlier-sites')?.includes(key));
 
-export function acknowledgeEarlierWork(): void {
-  writeSetting(acknowledgedKey, JSON.stringify(earlierSiteKeys()));
+export async function acknowledgeEarlierWork(): Promise<void> {
+  learnerSettings.set('earlier-sites', await earlierSiteKeys());
 }
+
+/** Whether an earlier release stored that site's work, and would no longer find it once this one has opened it. */
+export const isUnconverted = (key: string): boolean => hasOldKeys(prefixOfSite(key));
 
 export function siteTitle(key: string, name = key.slice(pathOf(key).length)): string {
   return key ? `Course “${name}” at ${pathOf(key)}` : 'Drydock without a course';

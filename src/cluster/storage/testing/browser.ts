@@ -3,6 +3,7 @@
 import 'fake-indexeddb/auto';
 import { IDBFactory } from 'fake-indexeddb';
 import { vi } from 'vitest';
+import { closePage } from './close-page.ts';
 
 /** 'quota': one write is refused. 'full': all later ones too. 'crash': no further operation has any effect. */
 export type Fault = 'quota' | 'full' | 'crash';
@@ -28,25 +29,26 @@ class Faults {
   }
 }
 
+/** As in a browser, the items are its enumerable properties. Space that was freed can be used again. */
 function createStorage(faults: Faults): Storage {
-  const items = new Map<string, string>();
-  return {
-    get length() {
-      return items.size;
+  let peak = 0;
+  const items: Record<string, string> = Object.create({
+    getItem: (key: string) => (Object.hasOwn(items, key) ? items[key] : null),
+    setItem(key: string, value: string) {
+      const size = JSON.stringify({ ...items, [key]: value }).length;
+      if (faults.refuses(size > peak)) throw new DOMException('full', 'QuotaExceededError');
+      peak = Math.max(peak, size);
+      items[key] = value;
     },
-    key: (index) => [...items.keys()][index] ?? null,
-    getItem: (key) => items.get(key) ?? null,
-    setItem(key, value) {
-      if (faults.refuses(value.length > (items.get(key)?.length ?? -1)))
-        throw new DOMException('full', 'QuotaExceededError');
-      items.set(key, value);
-    },
-    removeItem(key) {
+    removeItem(key: string) {
       faults.refuses(false);
-      items.delete(key);
+      delete items[key];
     },
-    clear: () => items.clear(),
-  };
+    clear() {
+      for (const key of Object.keys(items)) delete items[key];
+    },
+  });
+  return items as unknown as Storage;
 }
 
 /** Internals of fake-indexeddb, which has no quota. `_start` runs the next request, or commits. */
@@ -97,35 +99,38 @@ function createIndexedDb(faults: Faults) {
 
 type Granted = (lock: object | null) => unknown;
 
-/** Exclusive locks only. */
 function createLocks() {
-  const held = new Map<string, Promise<unknown>>();
+  const held = new Set<{ name: string; mode: LockMode; released?: Promise<unknown> }>();
   const pending = new Set<{ name: string }>();
   return {
-    query: async () => ({ held: [...held.keys()].map((name) => ({ name })), pending: [...pending] }),
+    query: async () => ({ held: [...held], pending: [...pending] }),
+    /** The page that held these has closed. */
+    releaseShared(): void {
+      for (const lock of held) if (lock.mode === 'shared') held.delete(lock);
+    },
     async request(name: string, ...rest: [Granted] | [LockOptions, Granted]) {
-      const [{ ifAvailable, signal }, granted]: [LockOptions, Granted] = rest.length === 1 ? [{}, rest[0]] : rest;
-      if (ifAvailable && held.has(name)) return granted(null);
-      const request = { name };
+      const [options, granted]: [LockOptions, Granted] = rest.length === 1 ? [{}, rest[0]] : rest;
+      const { ifAvailable, signal, mode = 'exclusive' } = options;
+      const blocker = () => [...held].find((each) => each.name === name && [mode, each.mode].includes('exclusive'));
+      if (ifAvailable && blocker()) return granted(null);
+      const request = { name, mode };
       const aborted = new Promise((resolve) => signal?.addEventListener('abort', resolve));
       pending.add(request);
-      while (held.has(name) && !signal?.aborted) await Promise.race([held.get(name), aborted]);
+      while (blocker() && !signal?.aborted) await Promise.race([blocker()!.released, aborted]);
       pending.delete(request);
       signal?.throwIfAborted();
       const work = Promise.resolve(request)
         .then(granted)
-        .finally(() => held.delete(name));
-      held.set(
-        name,
-        work.catch(() => {}),
-      );
+        .finally(() => held.delete(request));
+      held.add(Object.assign(request, { released: work.catch(() => {}) }));
       return work;
     },
   };
 }
 
-/** Installs an empty profile, until `vi.unstubAllGlobals`. */
+/** Installs an empty profile, until `vi.unstubAllGlobals`. Records stay in memory until `openPage` (page.ts). */
 export function stubBrowser(): Faults {
+  closePage();
   const faults = new Faults();
   vi.stubGlobal('localStorage', createStorage(faults));
   vi.stubGlobal('sessionStorage', createStorage(faults));
@@ -136,4 +141,9 @@ export function stubBrowser(): Faults {
     replaceState: (_state: unknown, _title: string, url: string) => vi.stubGlobal('location', new URL(url)),
   });
   return faults;
+}
+
+export function unstubBrowser(): void {
+  closePage();
+  vi.unstubAllGlobals();
 }

@@ -8,13 +8,13 @@ import { BlobCache } from '../../../image-store/blob-cache.ts';
 import { digestOf } from '../../../image-store/bundled-registry.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { defaultClusterConfig } from '../../config/config.ts';
+import type { Sandbox } from '../../sandbox/kinds.ts';
+import { packSandbox } from '../../sandbox/sandbox-file.ts';
+import { entriesOf } from '../../sandbox/sandbox-files.ts';
 import { digestOfObjects } from '../backup/digest.ts';
 import { restoreMembers } from '../etcd/etcd-backup.ts';
 import { readSandbox } from '../sandbox-file/export.ts';
 import { nodeBlobsOf } from '../sandbox-file/process-disks.ts';
-import { packSandbox } from '../sandbox-file/sandbox-file.ts';
-import { entriesOf } from '../sandbox-file/sandbox-files.ts';
-import type { Sandbox } from '../sandboxes/list.ts';
 
 const config = { ...defaultClusterConfig, controlPlane: { ...defaultClusterConfig.controlPlane, etcd: 1 } };
 

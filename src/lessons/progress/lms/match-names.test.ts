@@ -119,6 +119,7 @@ test.each<[string, RosterEntry[], string | string[]]>([
   ['liwei_LATE_14_13_lab_1_2_replicaset.ts', canvasRoster, 's3'],
   ['liwei_99_13_replicaset.ts', canvasRoster, []],
   ['anon_12_345_replicaset.ts', canvasRoster, []],
+  ['replicaset_12_2_final.ts', canvasRoster, []],
   ['garcíajosé_2_345_replicaset.ts', roster, 'jg@x'],
   ['liwei_3_345_replicaset.ts', roster, '3'],
   ['liwei_77_345_replicaset.ts', roster, ['2', '3']],

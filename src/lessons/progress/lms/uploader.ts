@@ -15,6 +15,12 @@ function spellingsOf(name: string): Set<string> {
   return new Set(words.map((_, at) => [...words.slice(at), ...words.slice(0, at)].join('')));
 }
 
+/** Tells Canvas's names from one like "replicaset_34_2_final.ts". Canvas may respell a name in another script. */
+function mayBeNameOf(spelling: string, { name }: RosterEntry): boolean {
+  const words = looseWords(name).filter((word) => /^[a-z]{2,}$/.test(word));
+  return words.length === 0 || words.some((word) => looseWords(spelling).join('').includes(word));
+}
+
 /** Returns a function that gives the students whom a path names: none, one, or several with the same name. */
 export function uploaderFinder(roster: readonly RosterEntry[]): (path: string) => RosterEntry[] {
   const hasCanvasIds = roster.some(({ canvasId }) => canvasId);
@@ -25,7 +31,7 @@ export function uploaderFinder(roster: readonly RosterEntry[]): (path: string) =
     const { name, id } = (moodleFile.exec(path) ?? canvasFile.exec(path))?.groups ?? {};
     // Anonymous grading replaces the name, and the number is then not the user's ID.
     if (!name || name === 'anon') return [];
-    if (id && hasCanvasIds) return roster.filter(({ canvasId }) => canvasId === id);
+    if (id && hasCanvasIds) return roster.filter((entry) => entry.canvasId === id && mayBeNameOf(name, entry));
 
     // In any other roster, the same number may be another kind of ID, so it only tells namesakes apart.
     const named = bySpelling.get(looseWords(name).join('')) ?? [];

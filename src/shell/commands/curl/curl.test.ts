@@ -32,7 +32,7 @@ async function blog() {
     const status = below === '/keep' ? 307 : 302;
     return to ? new Response('moved', { status, headers: { location: to } }) : new Response(`at ${below}\n`);
   });
-  const { shell } = await openShell({ help: () => '', history: () => '' });
+  const { shell } = await openShell();
   return {
     requests,
     run: async (line: string) => {
@@ -109,7 +109,7 @@ test('curl follows redirects with -L, and only then', async () => {
 test('the host of an Ingress without an address is not looked up on the internet', async () => {
   const gate = { metadata: { name: 'gate' }, spec: { rules: [{ host: 'market.example' }] } };
   const { io, seen } = podsTerminal(async (path) => Response.json({ items: /ingresses/.test(path) ? [gate] : [] }));
-  const { shell } = await openShell({ help: () => '', history: () => '' });
+  const { shell } = await openShell();
   await shell.run('curl http://market.example/', io);
   expect(seen.err).toContain('(6) Could not resolve host: market.example\nThe Ingress gate has no address yet.');
 });
@@ -142,7 +142,7 @@ test('under the policy Local only a node with an endpoint answers', async () => 
   const { io, seen } = podsTerminal(async (path) =>
     path.includes('/proxy') ? new Response('here') : Response.json({ items: lists[path.replace(/.*\/|\?.*/g, '')] }),
   );
-  const { shell } = await openShell({ help: () => '', history: () => '' });
+  const { shell } = await openShell();
   await shell.run('curl node-1:30080; echo $?; curl node-2:30080', io);
   expect(seen.out).toBe('28\nhere');
   expect(seen.err).toContain('a node responds only if it runs a pod of blog: node-2.');
@@ -157,7 +157,7 @@ test('through kubectl proxy, curl acts as the user who started the proxy', async
   const stop = new AbortController();
   const proxy = runKubectl('--as noa proxy', { ...io, ports, signal: stop.signal });
   await expect.poll(() => ports.size).toBe(1);
-  const { shell } = await openShell({});
+  const { shell } = await openShell();
   await shell.run("curl -s -w '%{http_code}' localhost:8001/api/v1/secrets", { ...io, ports });
   stop.abort();
   await proxy;

@@ -26,7 +26,7 @@ function gitHub(request: string): Response {
 async function run(line: string, web = gitHub, tree = new FileTree(), signal?: AbortSignal) {
   const { io, seen } = podsTerminal(async () => Response.json({}));
   tree.mkdir(home, { recursive: true });
-  const { shell } = await openShell({});
+  const { shell } = await openShell();
   await shell.run(`${line}; echo "exit $?"`, {
     ...io,
     files: shellFilesOf(tree),

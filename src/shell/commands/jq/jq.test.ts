@@ -11,7 +11,7 @@ beforeEach(async () => {
   files.set('pods.json', '{"items": [{"name": "a", "n": 1}, {"name": "b", "n": 2}]}');
   files.set('more.json', '1 2');
   files.set('names.jq', '.items[].name');
-  ({ shell } = await openShell({ help: () => '', history: () => '' }));
+  ({ shell } = await openShell());
 });
 
 async function run(line: string): Promise<{ stdout: string; stderr: string; code: number }> {

@@ -10,7 +10,7 @@ const overlay = '/opt/prod/kustomization.yaml';
 
 async function run(line: string): Promise<string> {
   seen.out = seen.err = '';
-  await (await openShell({})).shell.run(`cd /opt/prod; ${line}`, io);
+  await (await openShell()).shell.run(`cd /opt/prod; ${line}`, io);
   return seen.out + seen.err;
 }
 
@@ -80,7 +80,7 @@ test.each([
 test('a refused kustomization gets a hint', async () => {
   files.set(overlay, 'resources: [../base/web.yaml]\n');
   const hint = vi.fn();
-  await (await openShell({})).shell.run('kustomize build /opt/prod', { ...io, hint });
+  await (await openShell()).shell.run('kustomize build /opt/prod', { ...io, hint });
   expect(seen.err).toContain("security; file '/opt/base/web.yaml' is not in or below '/opt/prod'");
   expect(hint).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('LoadRestrictionsNone'));
 });

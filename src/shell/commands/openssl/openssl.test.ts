@@ -7,7 +7,7 @@ import { openShell } from '../../index.ts';
 const files = new TextFiles();
 const { io, seen } = podsTerminal(async () => Response.json({}));
 io.files = files.io;
-const { shell } = await openShell({});
+const { shell } = await openShell();
 
 async function run(line: string): Promise<string> {
   seen.out = seen.err = '';

@@ -2,7 +2,7 @@
 // template, `hello-00001` in a traffic split would be the newest code, and `hello-00002` would not exist.
 
 import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { maxActions } from '../../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import { maxActions } from '../../../cluster/sandbox/sandbox-recipe.ts';
 import type { KubectlIo } from '../../../kubectl/io.ts';
 import type { KubeObject } from '../../../kubectl/object.ts';
 import type { LinkSteps } from '../link-steps.ts';

@@ -1,4 +1,4 @@
-<!-- Lays out the top bar, and mounts the dialogs that its menu opens. -->
+<!-- Lays out the top bar. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import DownloadProgress from '../../common/DownloadProgress.svelte';
@@ -7,6 +7,7 @@
   import type { LessonSession } from '../../learn/session/session.svelte.ts';
   import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
+  import { learner } from '../../state/learner.svelte.ts';
   import ClockControls from './ClockControls.svelte';
   import ClusterStatus from './ClusterStatus.svelte';
   import MainMenu from './MainMenu.svelte';
@@ -43,6 +44,11 @@
 
   <ClockControls />
   <div class="end hstack">
+    {#if learner.isKnown && !layout.narrow && !layout.window}
+      {#await import('../../learners/LearnerBadge.svelte') then { default: LearnerBadge }}<LearnerBadge
+          place="bar"
+        />{/await}
+    {/if}
     {#if connection.cluster?.bridge || connection.cluster?.dockerLink}
       {#await import('./ExternalClientsMenu.svelte') then { default: ExternalClientsMenu }}
         <ExternalClientsMenu />
@@ -64,18 +70,6 @@
 <!-- loaded when first opened -->
 {#if help}
   {#await import('../../guide/Help.svelte') then { default: Help }}<Help bind:open={help} />{/await}
-{/if}
-{#if dialogs.shareOpen}
-  {#await import('../../share/ShareDialog.svelte') then { default: ShareDialog }}<ShareDialog />{/await}
-{/if}
-{#if dialogs.addonsOpen}
-  {#await import('../../addons/AddonsDialog.svelte') then { default: AddonsDialog }}<AddonsDialog />{/await}
-{/if}
-{#if dialogs.kubeadmOpen}
-  {#await import('../../kubeadm/KubeadmDialog.svelte') then { default: KubeadmDialog }}<KubeadmDialog />{/await}
-{/if}
-{#if dialogs.racksOpen}
-  {#await import('../../sandboxes/RacksDialog.svelte') then { default: RacksDialog }}<RacksDialog />{/await}
 {/if}
 
 <style>

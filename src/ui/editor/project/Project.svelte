@@ -1,7 +1,7 @@
 <!-- What surrounds the editor's text: tabs, the Files menu, the side bar, and files that are dropped on the page. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { isBackup } from '../../../cluster/storage/backup/magic.ts';
+  import { isBackup } from '../../../cluster/sandbox/backup-magic.ts';
   import Icon from '../../common/Icon.svelte';
   import { chosenFiles, droppedFiles, isForEditor, type LocalFile } from '../../common/local-files.ts';
   import Menu from '../../common/Menu.svelte';

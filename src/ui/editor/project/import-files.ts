@@ -54,7 +54,7 @@ export async function importFiles(found: readonly LocalFile[], files: EditorFile
           `${local.name} is a truncated or damaged archive, so no image was imported. Save or download it again.`,
         );
       if (archive === 'image') {
-        const { loadImage } = await import('../../../cluster/storage/load-image.ts');
+        const { loadImage } = await import('../../../cluster/browser/load-image.ts');
         notices.push(await loadImage(local.file));
         continue;
       }

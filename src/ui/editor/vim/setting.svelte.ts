@@ -1,18 +1,19 @@
 // The stored switch for Vim keys.
 
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
 import type { Features } from '../../state/features.ts';
-import { readStored, writeStored } from '../../state/local-storage.ts';
 
-let enabled = $state(readStored<boolean>('vim-keys', true));
+/** This tab's choice. The module may load before the stored one does. */
+let chosen = $state<boolean>();
 
 export const vimKeys = {
   get enabled() {
-    return enabled;
+    return chosen ?? learnerSettings.get('vim-keys') ?? true;
   },
   set enabled(value) {
-    enabled = value;
-    writeStored('vim-keys', value);
+    chosen = value;
+    learnerSettings.set('vim-keys', value);
   },
 };
 

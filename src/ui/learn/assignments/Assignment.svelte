@@ -12,8 +12,8 @@
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles } from '../../common/local-files.ts';
+  import HandInForm from '../../learners/HandInForm.svelte';
   import { useFeatures } from '../../state/features.ts';
-  import { readStored, writeStored } from '../../state/local-storage.ts';
   import { debounced, pageNow } from '../../state/page-time.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { studentId } from '../session/student-id.ts';
@@ -30,7 +30,6 @@
   const source = $derived(program.source);
   const syncDelayMs = 300;
   const syncSoon = debounced(syncDelayMs, () => void program.sync());
-  let name = $state(readStored('student-name', ''));
   let problem = $state('');
   let saved = $state.raw<{ file: string; source: string }>();
   let opened = $state.raw<{ file: string; source: string }>();
@@ -86,17 +85,15 @@
     }
   }
 
-  async function save(event: SubmitEvent) {
-    event.preventDefault();
-    writeStored('student-name', name);
+  async function save(name: string) {
     problem = '';
     try {
       const source = await program.read();
       const text = writeSubmission(
-        { name: name.trim(), studentId: studentId(), sources: { [assignment]: source } },
+        { name, studentId: studentId(), sources: { [assignment]: source } },
         new Date(pageNow()),
       );
-      const nameSlug = name.trim().replace(/[^\p{L}\p{N}]+/gu, '-');
+      const nameSlug = name.replace(/[^\p{L}\p{N}]+/gu, '-');
       const file = `${assignment}-${nameSlug}-${studentId()}.json`;
       download(file, text, 'application/json');
       saved = { file, source };
@@ -106,20 +103,9 @@
   }
 </script>
 
-<form class="wrap-row" aria-label="Submission" onsubmit={save}>
+<section class="wrap-row" aria-label="Submission">
   <p class="text-secondary">To hand in <code translate="no">{tests.file}</code>, save it as a submission file.</p>
-  <input
-    class="field"
-    required
-    maxlength="80"
-    pattern=".*\S.*"
-    bind:value={name}
-    placeholder="Your name"
-    aria-label="Your name"
-    autocomplete="name"
-    {@attach focusOnRequest}
-  />
-  <button type="submit" class="btn">Save submission</button>
+  <HandInForm label="Save submission" focus={focusOnRequest} onsave={save} />
   <p aria-live="polite">
     {#if saved && saved.source === source}Send the downloaded file, <span translate="no">{saved.file}</span>, to your
       teacher.{/if}
@@ -142,12 +128,12 @@
     </p>
   {/if}
   {#if problem}<p class="text-error" role="alert">{problem}</p>{/if}
-</form>
+</section>
 {#if program.showsVersions}<VersionsDialog {program} />{/if}
 {#if tests.replay}<ReplayDialog {...tests.replay} onclose={() => (tests.replay = undefined)} />{/if}
 
 <style>
-  form {
+  section {
     align-items: center;
     gap: 6px 14px;
     margin-top: 18px;
@@ -158,10 +144,5 @@
   p {
     flex-basis: 100%;
     overflow-wrap: anywhere;
-  }
-
-  input {
-    flex: 0 1 20ch;
-    min-width: 0;
   }
 </style>

@@ -1,6 +1,6 @@
 <!-- Lists the other versions of an assignment's program, to read, use or delete. -->
 <script lang="ts">
-  import type { Version } from '../../../cluster/storage/learner/program-record.ts';
+  import type { Version } from '../../../cluster/learner/program.ts';
   import { counted } from '../../common/counted.ts';
   import Dialog from '../../common/Dialog.svelte';
   import type { Program } from './program.svelte.ts';

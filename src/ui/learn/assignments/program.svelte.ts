@@ -12,9 +12,9 @@ import {
   recordCopy,
   recordEdit,
   type Version,
-} from '../../../cluster/storage/learner/program-record.ts';
-import { collectPrograms, updateProgram, watchPrograms } from '../../../cluster/storage/learner/programs.ts';
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+} from '../../../cluster/learner/program.ts';
+import { currentSandbox, readStored, removeStored } from '../../../cluster/storage/index.ts';
+import { collectPrograms, updateProgram, watchPrograms } from '../../../cluster/storage/operations.ts';
 import { hasErrorName } from '../../../env/indexeddb-connection.ts';
 import { pathOf } from '../../../files/path.ts';
 import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
@@ -22,7 +22,6 @@ import { Serial } from '../../../lib/async/serial.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { fileOwners } from '../../state/files/lesson-files.ts';
-import { readStored, removeStored } from '../../state/local-storage.ts';
 import { pageNow } from '../../state/page-time.ts';
 
 interface Subject {

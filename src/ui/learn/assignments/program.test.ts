@@ -1,11 +1,14 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
-import { readRecords } from '../../../cluster/storage/learner/program-record.ts';
-import { programsData } from '../../../cluster/storage/learner/programs.ts';
+import { addLearnerData, readLearnerData } from '../../../cluster/storage/learner/learner-data.ts';
+import { allPrograms } from '../../../cluster/storage/learner/programs.ts';
 import { importSandbox } from '../../../cluster/storage/sandbox-file/import.ts';
 import { deleteSandbox } from '../../../cluster/storage/sandboxes/delete.ts';
-import { currentSandbox, findSandbox, scopedKey, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
-import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { currentSandbox, findSandbox, updateSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
+import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { addEntry } from '../../../cluster/storage/testing/entries.ts';
+import { openPage } from '../../../cluster/storage/testing/page.ts';
 import { linkWith } from '../../../cluster/storage/testing/profile.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { lessonStash, pathOf } from '../../../files/path.ts';
@@ -19,26 +22,27 @@ const bundled = 'assignment-replicaset';
 const stashed = `${lessonStash}/${bundled}/${file}`;
 const closers: (() => Promise<void>)[] = [];
 const closeTabs = () => Promise.all(closers.splice(0).map((close) => close()));
-const originalId = currentSandbox.id;
 let faults: ReturnType<typeof stubBrowser>;
 
-beforeEach(() => {
+beforeEach(async () => {
   faults = stubBrowser();
+  await openPage({ enters: false });
 });
 afterEach(async () => {
   await closeTabs();
-  Object.assign(currentSandbox, { id: originalId, foreign: false });
-  vi.unstubAllGlobals();
+  unstubBrowser();
 });
 
 /** Writes files as a release without the program store does. */
 async function writeSandbox(id: string, texts: Record<string, string>) {
-  writeEntry({ id, title: id, created: 0, opened: 0 });
-  if (file in texts) localStorage.setItem(scopedKey('drydock/lesson-files', id), JSON.stringify({ [file]: bundled }));
+  addEntry(id);
+  if (file in texts) writeStored('lesson-files', { [file]: bundled }, id);
   await withSandboxFiles({ id }, (tree) => {
     for (const [name, text] of Object.entries(texts)) tree.writeFile(pathOf(name), text, { parents: true });
   });
 }
+
+const restorePrograms = async (programs: unknown) => addLearnerData(readLearnerData({ programs }), (id) => id);
 
 async function open(id: string, { tree = new FileTree(), lesson = bundled } = {}) {
   currentSandbox.id = id;
@@ -89,8 +93,8 @@ test('versions in idle and deleted sandboxes, stashes and numbered copies are ke
 
 test("someone else's sandbox neither gives its program to the learner nor gets theirs", async () => {
   await writeSandbox('received', { [file]: 'theirs' });
-  writeEntry({ ...findSandbox('received')!, foreign: true });
-  localStorage.setItem('received/drydock/foreign', 'true');
+  updateSandbox('received', { foreign: true });
+  writeStored('foreign', true, 'received');
   const own = await open('a');
   expect(await own.texts()).toEqual(['starter']);
   await own.type('mine');
@@ -118,11 +122,7 @@ test('the program of every bundled assignment is collected', async () => {
   const paths = Object.keys(import.meta.glob('../../../../lessons/assignment-*/files/*.ts', { query: '?raw' }));
   const inStash = (path: string) => path.replace('../../../../lessons', lessonStash).replace('/files/', '/');
   await writeSandbox('x', Object.fromEntries(paths.map((path) => [inStash(path), path])));
-  expect(
-    readRecords(await programsData.export())
-      .map(({ versions }) => versions[0]?.source)
-      .sort(),
-  ).toEqual(paths.sort());
+  expect((await allPrograms()).map(({ versions }) => versions[0]?.source).sort()).toEqual(paths.sort());
 });
 
 test("an edit in the program's former sandbox continues it, another sandbox's copy does not, and a deleted version stays deleted", async () => {
@@ -143,7 +143,7 @@ test('a deleted file returns, and Reset and Use keep the program as a version', 
   await closeTabs();
   expect(await (await open('a', { tree })).texts()).toEqual(['mine']);
   await closeTabs();
-  localStorage.setItem(scopedKey(`drydock/${programChosenKey}`, 'sandbox-reset'), JSON.stringify(bundled));
+  writeStored(programChosenKey, bundled, 'sandbox-reset');
   await open('sandbox-reset');
   const b = await open('b');
   expect(await b.texts()).toEqual(['starter', 'mine']);
@@ -173,17 +173,18 @@ test('full storage loses no text, and the program can still be read and exported
   expect([program.source, program.problem]).toEqual(['unsaved', "the browser's storage is full"]);
   await expect(deleteSandbox('x')).rejects.toThrow('assignment program');
   expect(findSandbox('x')).toBeDefined();
-  expect(JSON.stringify(await programsData.export())).toContain('only here');
+  expect(JSON.stringify(await allPrograms())).toContain('only here');
 });
 
 test('a backup restores the program once, never replaces one, and is validated', async () => {
   await (await open('a')).type('backed up');
   await closeTabs();
-  const backup = JSON.parse(JSON.stringify(await programsData.export()));
-  const restore = (data = backup) => programsData.merge(data, (id) => id);
+  const backup = JSON.parse(JSON.stringify(await allPrograms()));
+  const restore = (programs = backup) => restorePrograms(programs);
   stubBrowser();
+  await openPage({ enters: false });
   const { type, texts } = await open('b');
-  expect([await restore(), await restore()]).toEqual([1, 0]);
+  expect([await restore(), await restore()]).toEqual([['programs'], []]);
   expect(await texts()).toEqual(['backed up']);
   await type('later');
   await expect(restore([...backup, { ...backup[0], versions: [{}] }])).rejects.toThrow('damaged');
@@ -198,7 +199,7 @@ test('later work from a backup is pointed out until it is used', async () => {
   await type('mine');
   const restore = async (source: string, saved: number) => {
     const versions = [{ lesson: bundled, source, saved, origin: 'laptop', current: 'edited' }];
-    await programsData.merge([{ format: 1, assignment: 'replicaset', versions, copies: {} }], (id) => id);
+    await restorePrograms([{ format: 1, assignment: 'replicaset', versions, copies: {} }]);
     return [await program.read(), program.hasNewer];
   };
   expect(await restore('earlier', 0)).toEqual(['mine', false]);

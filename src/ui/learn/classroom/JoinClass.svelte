@@ -1,23 +1,33 @@
-<!-- Asks for a name when a class link is opened, and resumes progress reports if this browser has already joined. -->
+<!-- Asks who this is when a class link is opened, and resumes progress reports if the learner has already joined. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { attempt } from '../../../lib/errors.ts';
   import Dialog from '../../common/Dialog.svelte';
-  import { readStored, writeStored } from '../../state/local-storage.ts';
+  import { type Choice, switchLearner } from '../../learners/switch-learner.ts';
+  import { useFeatures } from '../../state/features.ts';
+  import { learner } from '../../state/learner.svelte.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { classLinkOf } from './class-link.svelte.ts';
+  import JoinAs from './JoinAs.svelte';
 
   let { session }: { session: LessonSession } = $props();
+  const { files } = useFeatures();
   // svelte-ignore state_referenced_locally
   const link = classLinkOf(session);
   let code = $state('');
-  let name = $state(readStored('student-name', ''));
+
+  /** In sessionStorage: the code and the name of someone who has agreed to join, until their page has loaded. */
+  const joiningKey = 'drydock-joining';
 
   onMount(() => {
     const readInvitation = () => {
       const invited = /^#class=([a-z0-9]+)$/i.exec(location.hash)?.[1]?.toLowerCase();
       if (!invited) return;
       history.replaceState(null, '', location.pathname + location.search);
-      if (invited !== link.member?.code) code = invited;
+      code = invited;
+      const hasAgreed = attempt(() => sessionStorage.getItem(joiningKey)) === `${code} ${learner.name}`;
+      attempt(() => sessionStorage.removeItem(joiningKey));
+      if (hasAgreed) join();
     };
     readInvitation();
     link.start();
@@ -25,51 +35,31 @@
     return () => removeEventListener('hashchange', readInvitation);
   });
 
-  function join(event: SubmitEvent) {
-    event.preventDefault();
-    writeStored('student-name', name.trim());
-    link.join(code, name.trim());
+  function join() {
+    link.join(code);
     code = '';
     session.showOverview();
+  }
+
+  function joinAs(choice: Choice) {
+    attempt(() => sessionStorage.setItem(joiningKey, `${code} ${choice.name}`));
+    return switchLearner(files, choice, `#class=${code}`);
   }
 </script>
 
 {#if code}
-  <Dialog title="Join the class?" variant="prompt" width={460} onclose={() => (code = '')}>
+  <Dialog title="Join the class?" width={500} onclose={() => (code = '')}>
     <p>
       Your teacher’s computer will store your name, a random ID, which tasks you passed, how long you took, where you
       used Show me, and how you answered the questions. No other data is sent, and other students cannot see your
       progress.
     </p>
-    <form class="wrap-row" onsubmit={join}>
-      <input
-        class="field"
-        required
-        maxlength="80"
-        pattern=".*\S.*"
-        bind:value={name}
-        placeholder="Your name"
-        aria-label="Your name"
-        autocomplete="name"
-      />
-      <button type="submit" class="btn primary">Join</button>
-      <button type="button" class="btn" onclick={() => (code = '')}>Not now</button>
-    </form>
+    <JoinAs onstay={join} onchoose={joinAs} />
   </Dialog>
 {/if}
 
 <style>
   p {
     color: var(--ink-2);
-  }
-
-  form {
-    gap: 8px;
-    margin-top: 14px;
-  }
-
-  input {
-    flex: 1;
-    min-width: 16ch;
   }
 </style>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { writeProgress } from '../../../lessons/progress/progress-file.ts';
   import { download } from '../../common/download.ts';
-  import { readStored, writeStored } from '../../state/local-storage.ts';
+  import HandInForm from '../../learners/HandInForm.svelte';
   import { pageNow } from '../../state/page-time.ts';
   import Panel from '../content/Panel.svelte';
   import { paperScores } from '../exams/results.ts';
@@ -11,14 +11,11 @@
   import { studentId } from '../session/student-id.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
-  let name = $state(readStored('student-name', ''));
 
-  function save(event: SubmitEvent) {
-    event.preventDefault();
-    writeStored('student-name', name);
+  function save(name: string) {
     const exams = paperScores();
-    const text = writeProgress(name.trim(), new Date(pageNow()), lessons, workOf, studentId(), exams);
-    const nameSlug = name.trim().replace(/[^\p{L}\p{N}]+/gu, '-');
+    const text = writeProgress(name, new Date(pageNow()), lessons, workOf, studentId(), exams);
+    const nameSlug = name.replace(/[^\p{L}\p{N}]+/gu, '-');
     download(`progress-${nameSlug}-${studentId()}.json`, text, 'application/json');
   }
 </script>
@@ -30,17 +27,5 @@
       Hand in programs under <a href="#assignments"> Assignments </a>.
     {/if}
   </p>
-  <form class="wrap-row" onsubmit={save}>
-    <input
-      class="field"
-      required
-      maxlength="80"
-      pattern=".*\S.*"
-      bind:value={name}
-      placeholder="Your name"
-      aria-label="Your name"
-      autocomplete="name"
-    />
-    <button type="submit" class="btn primary">Save my progress</button>
-  </form>
+  <HandInForm label="Save my progress" isPrimary onsave={save} />
 </Panel>

@@ -126,9 +126,6 @@
   </label>
 </div>
 {#if problem}<p class="text-error">{problem}</p>{/if}
-{#if store.isUnsaved}
-  <p class="text-error" role="alert">This browser could not store the IDs. They last until you close the page.</p>
-{/if}
 {#if roster.table}
   <div class="wrap-row">
     <RosterColumns roster={roster.table} bind:columns={() => roster.columns, (columns) => roster.choose(columns)} />

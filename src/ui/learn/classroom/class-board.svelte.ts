@@ -1,9 +1,9 @@
 // Streams class progress from `drydock class` (src/bridge/classroom/). progress-file.ts validates what students send.
 
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import { type ClassStudent, classList } from '../../../lessons/progress/class-list.ts';
 import { readStudent } from '../../../lessons/progress/student.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
-import { readStored, writeStored } from '../../state/local-storage.ts';
 import { pageNow, pause, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonSummary } from '../session/catalog.ts';
 import { LessonImports } from '../session/lesson-imports.svelte.ts';
@@ -50,8 +50,8 @@ export class ClassBoard {
     const secret = location.hash.slice(1);
     // the board may be projected, so remove the secret from the address bar
     history.replaceState(null, '', location.pathname + location.search);
-    if (secret) writeStored('board', secret);
-    this.#secret = secret || readStored('board', '');
+    if (secret) learnerSettings.set('board', secret);
+    this.#secret = secret || (learnerSettings.get('board') ?? '');
     const end = new AbortController();
     void this.#follow(end.signal);
     const stop = repeat(inactivityCheckMs, () => {

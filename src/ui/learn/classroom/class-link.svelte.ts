@@ -3,27 +3,17 @@
 //
 // Nothing is sent until the student joins. Only that file is sent, and only to the page's own origin.
 
-import { showsOtherSite } from '../../../cluster/storage/site/course.ts';
+import { showsOtherSite } from '../../../cluster/browser/site.ts';
+import { learnerSettings, lessonProgress } from '../../../cluster/storage/index.ts';
 import { writeProgress } from '../../../lessons/progress/progress-file.ts';
-import { progressKey } from '../../../lessons/render/view.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
-import { onOtherTab, readStored, removeStored, storedKeys, writeStored } from '../../state/local-storage.ts';
+import { learner } from '../../state/learner.svelte.ts';
 import { later, pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSummary } from '../session/catalog.ts';
 import { workOf } from '../session/progress.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { studentId } from '../session/student-id.ts';
 
-interface Membership {
-  code: string;
-  /** Identifies this browser's row on the board. */
-  key: string;
-  name: string;
-}
-
-const storageKey = 'class';
-/** The membership that ended last, so that joining again does not add a second row. */
-const formerKey = 'class/former';
 /** How often to check for changes. */
 const pollIntervalMs = 2000;
 /** How often to report when nothing has changed. */
@@ -41,7 +31,7 @@ const maxErrorLength = 200;
 const newKey = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
 
 export class ClassLink {
-  member = $state.raw(readStored<Membership | undefined>(storageKey, undefined));
+  member = $state.raw(learnerSettings.get('class'));
   /** Why the last report failed. */
   errorMessage = $state('');
   readonly #lessons: () => Promise<readonly LessonSummary[]>;
@@ -51,27 +41,27 @@ export class ClassLink {
 
   constructor(lessons: () => Promise<readonly LessonSummary[]>) {
     this.#lessons = lessons;
-    onOtherTab((key) => {
-      if (key !== storageKey) return;
-      this.member = readStored<Membership | undefined>(storageKey, undefined);
+    learnerSettings.watch('class', (isOwn) => {
+      if (isOwn) return;
+      this.member = learnerSettings.get('class');
       this.start();
     });
   }
 
-  join(code: string, name: string): void {
-    const former = readStored<Membership | undefined>(formerKey, undefined);
-    this.member = former?.code === code && former.name === name ? former : { code, name, key: newKey() };
-    writeStored(storageKey, this.member);
+  join(code: string): void {
+    const earlier = [this.member, learnerSettings.get('class/former')].find((each) => each?.code === code);
+    this.member = earlier ?? { code, key: newKey() };
+    learnerSettings.set('class', this.member);
     this.#retryAt = 0;
     this.start();
   }
 
   leave(): void {
     this.#stop();
-    if (this.member) writeStored(formerKey, this.member);
+    if (this.member) learnerSettings.set('class/former', this.member);
     this.member = undefined;
     this.errorMessage = '';
-    removeStored(storageKey);
+    learnerSettings.set('class', undefined);
   }
 
   start(): void {
@@ -100,9 +90,9 @@ export class ClassLink {
     const { member } = this;
     if (!member) return;
     const now = pageNow();
-    const state = JSON.stringify([member, ...storedKeys(progressKey('')).map((key) => readStored(key, null))]);
+    const state = JSON.stringify([member, learner.name, lessonProgress.all()]);
     if (state === this.#sent.state && now - this.#sent.at < heartbeatMs) return;
-    const progress = writeProgress(member.name, new Date(now), await this.#lessons(), workOf, studentId());
+    const progress = writeProgress(learner.name, new Date(now), await this.#lessons(), workOf, studentId());
     const { code, key } = member;
     const timeout = new AbortController();
     const cancelTimeout = later(timeoutMs, () => timeout.abort());
@@ -119,7 +109,7 @@ export class ClassLink {
         : `The class server returned an error: ${(await response.text()).trim().slice(0, maxErrorLength)}.`;
     if (finalStatuses.has(response.status)) this.leave();
     // The server blocks the key of a removed row, so joining again needs a new one.
-    if (response.status === statuses.gone) removeStored(formerKey);
+    if (response.status === statuses.gone) learnerSettings.set('class/former', undefined);
     this.errorMessage = errorMessage;
   }
 }

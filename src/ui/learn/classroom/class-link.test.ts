@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { otherSiteSetting } from '../../../cluster/storage/site/course.ts';
+import { otherSiteSetting } from '../../../cluster/browser/site.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 
 afterEach(() => {
@@ -9,7 +9,7 @@ afterEach(() => {
 
 test.each([
   ["a server that rejects this site's membership ends it", '', 1, undefined],
-  ["another site's work is not reported, so its membership stays", '/cloud/autumn', 0, 'Ada'],
+  ["another site's work is not reported, so its membership stays", '/cloud/autumn', 0, 'code'],
 ])('%s', async (_, site, reports, member) => {
   vi.resetModules();
   stubBrowser();
@@ -19,9 +19,9 @@ test.each([
   const { ClassLink } = await import('./class-link.svelte.ts');
   vi.useFakeTimers();
   const link = new ClassLink(async () => []);
-  link.join('code', 'Ada');
+  link.join('code');
   await vi.advanceTimersByTimeAsync(5000);
-  expect([fetch.mock.calls.length, link.member?.name]).toEqual([reports, member]);
+  expect([fetch.mock.calls.length, link.member?.code]).toEqual([reports, member]);
 });
 
 test('a server that never responds is reported, until a report arrives', async () => {
@@ -33,7 +33,7 @@ test('a server that never responds is reported, until a report arrives', async (
   const { ClassLink } = await import('./class-link.svelte.ts');
   vi.useFakeTimers();
   const link = new ClassLink(async () => []);
-  link.join('code', 'Ada');
+  link.join('code');
   await vi.advanceTimersByTimeAsync(16_000);
   expect(link.errorMessage).toContain('not responding');
   vi.stubGlobal('fetch', fetch);

@@ -1,5 +1,6 @@
 // The IDs that a teacher gave to students for an LMS. They stay in this browser (docs/contributing/storage-formats.md).
 
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import { isTemporaryKey } from '../../../lessons/progress/lms/grade-sheet.ts';
 import {
   canvasFields,
@@ -9,9 +10,6 @@ import {
   type Target,
 } from '../../../lessons/progress/lms/target.ts';
 import { isObject } from '../../../lib/is-object.ts';
-import { onOtherTab, readStored, removeStored, writeStored } from '../../state/local-storage.ts';
-
-const storageKey = 'gradebook-ids';
 
 type Pair = readonly [key: string, id: string];
 
@@ -39,8 +37,6 @@ export class GradebookIds {
     const ofKind = this.#entries.filter(({ kind }) => kind === idKindOf(this.target));
     return new Map(ofKind.map(({ key, id }) => [key, id]));
   });
-  /** Whether the last change could not be stored. */
-  isUnsaved = $state(false);
 
   constructor() {
     this.#load();
@@ -54,7 +50,7 @@ export class GradebookIds {
   /** Follows changes in other tabs, until the returned function is called. */
   follow(): () => void {
     this.#load();
-    return onOtherTab((key) => key === storageKey && this.#load());
+    return learnerSettings.watch('gradebook-ids', (isOwn) => isOwn || this.#load());
   }
 
   /** Assigns IDs of the target's kind. An empty ID removes the student's entry. */
@@ -84,20 +80,17 @@ export class GradebookIds {
   erase(): boolean {
     if (!confirm('Erase all student IDs that this browser has stored, including those of other kinds and classes?'))
       return false;
-    removeStored(storageKey);
+    learnerSettings.set('gradebook-ids', undefined);
     this.#entries = [];
-    this.isUnsaved = false;
     return true;
   }
 
   #save(): void {
-    this.isUnsaved = !writeStored(storageKey, { ids: this.#entries.filter(isLasting), ...this.target });
+    learnerSettings.set('gradebook-ids', { ids: this.#entries.filter(isLasting), ...this.target });
   }
 
   #load(): void {
-    if (this.isUnsaved) return;
-    const stored = readStored<unknown>(storageKey, undefined);
-    const { ids, lms, moodleField, canvasField }: Record<string, unknown> = isObject(stored) ? stored : {};
+    const { ids, lms, moodleField, canvasField }: Record<string, unknown> = learnerSettings.get('gradebook-ids') ?? {};
     const lasting = Array.isArray(ids) ? ids.filter(isEntry) : [];
     this.#entries = [...lasting, ...this.#entries.filter(isTemporary)];
     this.target = {

@@ -2,12 +2,12 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { on } from 'svelte/events';
-  import { courseTitle } from '../../../cluster/storage/site/course.ts';
+  import { courseTitle } from '../../../cluster/browser/site.ts';
+  import { readStored } from '../../../cluster/storage/index.ts';
   import { localUrl } from '../../../lessons/render/handout-links.ts';
   import { plainLines } from '../../../lib/encoding/text.ts';
   import { useFeatures } from '../../state/features.ts';
   import { starterFilesKey } from '../../state/files/starter-files.ts';
-  import { readStored } from '../../state/local-storage.ts';
   import { keysFor } from '../session/commands.ts';
   import StepText from './StepText.svelte';
 

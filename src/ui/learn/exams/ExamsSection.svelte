@@ -1,6 +1,6 @@
 <!-- Starts papers and practice tasks, and lists results. -->
 <script lang="ts">
-  import { removeResult } from '../../../cluster/storage/learner/exam-results.ts';
+  import { examResults } from '../../../cluster/storage/index.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
   import { curricula, type ExamName, passMark } from '../../../lessons/exams/curricula.ts';
   import { extraTimeLabel } from '../../../lessons/exams/extra-time.ts';
@@ -35,7 +35,7 @@
   function remove(id: string, title: string, event: MouseEvent) {
     if (!confirm(`Remove your result of ${title}?`)) return;
     void passFocusOn(event);
-    removeResult(id);
+    examResults.set(id, undefined);
     results = listResults();
   }
 

@@ -1,5 +1,6 @@
 <!-- Describes a paper or a practice task, and starts it in a new sandbox. -->
 <script lang="ts">
+  import { learnerSettings } from '../../../cluster/storage/index.ts';
   import { curricula, passMark } from '../../../lessons/exams/curricula.ts';
   import { type ExtraTime, extraTimeLabel, readExtraTime, withExtraTime } from '../../../lessons/exams/extra-time.ts';
   import { isClusterFault } from '../../../lessons/exams/faults.ts';
@@ -11,7 +12,6 @@
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
-  import { readStored, writeStored } from '../../state/local-storage.ts';
   import { setHash } from '../session/lesson-url.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import ExamFrame from './ExamFrame.svelte';
@@ -22,18 +22,15 @@
   let { session, paper }: { session: LessonSession; paper: PaperId } = $props();
   const { files, layout } = useFeatures();
   const id = $derived(formatPaperId(paper));
-  const drawing = $derived(
-    Promise.all([loadBank(), session.imports.load()]).then(([bank, imports]) => drawPaper(bank, imports, paper)),
-  );
+  const drawing = $derived(loadBank().then((bank) => drawPaper(bank, session.imports.all, paper)));
   const unfinished = $derived(unfinishedPapers().find(({ sandbox }) => sandbox.owner === id)?.sandbox);
-  const preferenceKey = 'exam-extra-time';
-  let extraTime = $state(readExtraTime(readStored(preferenceKey, null)));
+  let extraTime = $state(readExtraTime(learnerSettings.get('exam-extra-time')));
   let isBusy = $state(false);
   let error = $state.raw<unknown>();
 
   function choose(choice: ExtraTime | undefined) {
     extraTime = choice;
-    writeStored(preferenceKey, choice ?? 'standard');
+    learnerSettings.set('exam-extra-time', choice ?? 'standard');
   }
 
   async function enter(existing?: string) {

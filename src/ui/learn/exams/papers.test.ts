@@ -1,6 +1,9 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { addOldEntry } from '../../../cluster/storage/testing/entries.ts';
+import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
+import { toBytes } from '../../../lib/encoding/bytes.ts';
 
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -73,19 +76,21 @@ test.each([
   20_000,
 );
 
-test('a marked paper with a long sitting is still finished after its settings are archived', async () => {
+test('a marked paper with a long sitting is still finished if an earlier release archived its settings', async () => {
   stubBrowser();
-  const { scopedKey } = await import('../../../cluster/storage/sandboxes/list.ts');
-  const { largeSettings, storeSettings } = await import('../../../cluster/storage/sandboxes/settings.ts');
-  const { createExamSandbox, unfinishedPapers } = await import('./papers.ts');
+  const { openPage } = await import('../../../cluster/storage/testing/page.ts');
+  const { unfinishedPapers } = await import('./papers.ts');
   const start = async (isMarked: boolean) => {
-    const id = await createExamSandbox({ exam: 'ckad', seed: 'a', selection: '~' });
+    const id = `sandbox-${isMarked}`;
+    addOldEntry(id, { slot: 'lesson', isolated: true, owner: 'exam/ckad/a/~' });
     const tasks = Array.from({ length: 16 }, (_, i) => `~task-${i}`);
     const origins = Object.fromEntries(tasks.map((title) => [title, { source: 'tasks.zip', title, digest: 'abc' }]));
-    localStorage.setItem(scopedKey('drydock/exam-sitting', id), JSON.stringify({ tasks, origins, isMarked }));
-    await storeSettings(id, largeSettings(id));
+    const archive = openIndexedDbDisk(`drydock-data/${id}/settings`);
+    await archive.put('drydock/exam-sitting', toBytes(JSON.stringify({ tasks, origins, isMarked })));
+    localStorage.setItem(`${id}/drydock/exam-sitting`, '@');
     return id;
   };
   const [, running] = [await start(true), await start(false)];
+  await openPage();
   expect(unfinishedPapers().map(({ sandbox }) => sandbox.id)).toEqual([running]);
 }, 20_000);

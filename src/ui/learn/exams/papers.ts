@@ -1,17 +1,10 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
-import { isImportedId } from '../../../cluster/storage/learner/imported-id.ts';
-import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
-import { othersSittingSetting } from '../../../cluster/storage/learner/sitting.ts';
-import { lessonSlot } from '../../../cluster/storage/sandboxes/kinds.ts';
-import {
-  currentSandbox,
-  findSandbox,
-  listSandboxes,
-  type Sandbox,
-  scopedKey,
-} from '../../../cluster/storage/sandboxes/list.ts';
-import { siteStorage } from '../../../cluster/storage/site/site-storage.ts';
+import { isImportedId } from '../../../cluster/learner/imported-id.ts';
+import type { ImportedLesson } from '../../../cluster/learner/imported-lesson.ts';
+import { othersSittingKey } from '../../../cluster/learner/sitting.ts';
+import { lessonSlot, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
+import { currentSandbox, findSandbox, listSandboxes, readStored } from '../../../cluster/storage/index.ts';
 import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { readOwnTasks } from '../../../lessons/courses/contents.ts';
@@ -25,7 +18,6 @@ import { initialSitting, type StoredSitting } from '../../../lessons/exams/sitti
 import { taskSets } from '../../../lessons/exams/task-sets.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
 import { type Imports, readImported } from '../../../lessons/format/imported.ts';
-import { attempt } from '../../../lib/errors.ts';
 import { sittingKey } from '../../state/exam-mode.svelte.ts';
 
 /** Includes the bundled tasks that the course leaves out, which a paper may have drawn before the course changed. */
@@ -57,7 +49,7 @@ export async function createExamSandbox(
   tasks: readonly TaskTemplate[] = [],
   extraTime?: ExtraTime,
 ): Promise<string> {
-  const { createSandbox } = await import('../../../cluster/storage/index.ts');
+  const { createSandbox } = await import('../../../cluster/storage/operations.ts');
   const config = clusterFor(paper.exam, tasks);
   const taskTitle = tasks[0]?.title;
   const owner = formatPaperId(paper);
@@ -75,10 +67,9 @@ function examSandboxes(): { sandbox: Sandbox; paper: PaperId }[] {
 }
 
 export const storedSitting = ({ id }: Sandbox): StoredSitting =>
-  attempt(() => JSON.parse(siteStorage.getItem(scopedKey(`drydock/${sittingKey}`, id)) ?? '')) ?? {};
+  readStored<StoredSitting | null>(sittingKey, null, id) ?? {};
 
-export const isOthersWork = ({ id }: Sandbox): boolean =>
-  Boolean(attempt(() => siteStorage.getItem(scopedKey(othersSittingSetting, id))));
+export const isOthersWork = ({ id }: Sandbox): boolean => readStored(othersSittingKey, false, id);
 
 /** Papers that the learner started, and that have not been marked. */
 export const unfinishedPapers = () =>
@@ -88,7 +79,7 @@ export const unfinishedPapers = () =>
 
 /** Deletes a sandbox if it is disposable and no other tab has it open. */
 export async function disposeOf(id: string): Promise<void> {
-  const { deleteSandbox } = await import('../../../cluster/storage/index.ts');
+  const { deleteSandbox } = await import('../../../cluster/storage/operations.ts');
   if (findSandbox(id)?.disposable) await deleteSandbox(id).catch(() => {});
 }
 

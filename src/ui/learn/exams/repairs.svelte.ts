@@ -35,7 +35,7 @@ export class Repairs implements RepairStore {
 
   async set(id: string, repair: Repair): Promise<void> {
     // Otherwise a repair's reboot could lose the candidate's files on a node, and a reload could lose the repair.
-    await import('../../../cluster/storage/index.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
+    await import('../../../cluster/storage/operations.ts').then(({ flushRunning }) => flushRunning()).catch(() => {});
     this.#setting.write({ ...this.#setting.read(), [id]: repair });
     this.#page.faults.read();
   }

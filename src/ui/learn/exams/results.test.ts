@@ -1,9 +1,14 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { readReport } from '../../../cluster/storage/learner/work.ts';
+import { readReport } from '../../../cluster/learner/work-report.ts';
+import { createBackup } from '../../../cluster/storage/backup/create.ts';
+import { openBackup } from '../../../cluster/storage/backup/file.ts';
+import { restoreBackup } from '../../../cluster/storage/backup/restore.ts';
+import { examResults } from '../../../cluster/storage/learner/exam-results.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { readResult } from '../../../lessons/exams/result.ts';
 import { writeProgress } from '../../../lessons/progress/progress-file.ts';
 import { readStudent } from '../../../lessons/progress/student.ts';
+import { loadResult, paperScores } from './results.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -14,16 +19,14 @@ const standard = { format: 1, paper: 'exam/cka/a', began: 1, ended: 2, notes: []
 
 test('extra time goes from a result through a backup and a progress file to the class table', async () => {
   stubBrowser();
-  const { examResultsData, storeResult } = await import('../../../cluster/storage/learner/exam-results.ts');
-  const { loadResult, paperScores } = await import('./results.ts');
-  storeResult('standard', standard);
-  storeResult('extended', { ...standard, ended: 3, extraTime: 50 });
-  storeResult('untimed', { ...standard, ended: 4, extraTime: 'untimed' });
-  storeResult('practice', { ...standard, paper: 'exam/cka/a/task' });
+  examResults.set('standard', standard);
+  examResults.set('extended', { ...standard, ended: 3, extraTime: 50 });
+  examResults.set('untimed', { ...standard, ended: 4, extraTime: 'untimed' });
+  examResults.set('practice', { ...standard, paper: 'exam/cka/a/task' });
 
-  const backup = JSON.stringify(await examResultsData.export());
-  localStorage.clear();
-  await examResultsData.merge(JSON.parse(backup), () => undefined);
+  const backup = await createBackup();
+  stubBrowser();
+  await restoreBackup(await openBackup(backup.file));
   expect(loadResult('standard')).toEqual(standard);
 
   const file = writeProgress('Ada', new Date(0), [], () => readReport({}), 'id', paperScores());

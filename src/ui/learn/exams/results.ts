@@ -1,6 +1,6 @@
 // Looks up the learner's exam results, which all sandboxes share.
 
-import { storedResults } from '../../../cluster/storage/learner/exam-results.ts';
+import { examResults } from '../../../cluster/storage/index.ts';
 import { isPractice, type PaperId, parsePaperId } from '../../../lessons/exams/paper-id.ts';
 import { type ExamResult, readResult, scoreOf } from '../../../lessons/exams/result.ts';
 import type { ExamScore } from '../../../lessons/progress/progress-file.ts';
@@ -14,7 +14,7 @@ export interface ListedResult {
 /** Newest first. */
 export function listResults(): ListedResult[] {
   const listed: ListedResult[] = [];
-  for (const [id, stored] of storedResults()) {
+  for (const [id, stored] of examResults.all()) {
     const result = readResult(stored);
     if (!result) continue;
     const paper = parsePaperId(result.paper);

@@ -4,22 +4,23 @@
 // Invariants: the deadline is a stored wall-clock time, and only the tab that runs the cluster sets up and marks.
 
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { storeResult, unusedResultId } from '../../../cluster/storage/learner/exam-results.ts';
-import { othersSittingSetting } from '../../../cluster/storage/learner/sitting.ts';
+import { othersSittingKey } from '../../../cluster/learner/sitting.ts';
 import {
   currentSandbox,
+  examResults,
   findSandbox,
   keepSandbox,
-  requireSandbox,
-  scopedKey,
+  onOtherTab,
+  readStored,
+  removeStored,
   switchSandbox,
-  writeEntry,
-} from '../../../cluster/storage/sandboxes/list.ts';
-import { settingsOf, storeSettings } from '../../../cluster/storage/sandboxes/settings.ts';
-import { siteStorage } from '../../../cluster/storage/site/site-storage.ts';
+  unsaved,
+  updateSandbox,
+  writeStored,
+} from '../../../cluster/storage/index.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
-import { readDraw, writeDraw } from '../../../lessons/exams/draw.ts';
+import { drawOf, readDraw } from '../../../lessons/exams/draw.ts';
 import { markPaper } from '../../../lessons/exams/marking.ts';
 import { createPaper, extraWorkerFor, type PaperTask } from '../../../lessons/exams/paper.ts';
 import { isPractice, type PaperId } from '../../../lessons/exams/paper-id.ts';
@@ -43,7 +44,6 @@ import { counted } from '../../common/counted.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import { examMode, ownPaper, sittingKey } from '../../state/exam-mode.svelte.ts';
 import type { Features } from '../../state/features.ts';
-import { onOtherTab, readStored, writeStored } from '../../state/local-storage.ts';
 import { pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import { createExamHost } from './exam-host.ts';
@@ -58,7 +58,7 @@ import {
 import { Repairs } from './repairs.svelte.ts';
 import { resultsOfSitting } from './results.ts';
 
-const drawSetting = 'drydock/exam-draw';
+const drawKey = 'exam-draw';
 
 const readState = () => readSitting(readStored(sittingKey, {}));
 
@@ -111,7 +111,7 @@ export class Sitting {
       write: (repairs) => this.#update({ format: initialSitting.format, repairs }),
     });
     this.#reload();
-    onOtherTab((key) => key === sittingKey && this.#reload());
+    onOtherTab(sittingKey, () => this.#reload());
     repeat(tickIntervalMs, () => this.#tick());
   }
 
@@ -145,42 +145,31 @@ export class Sitting {
     if (this.state.began) this.#loadTasks().catch((error) => (this.problem = messageOf(error)));
   }
 
-  #update(change: Partial<SittingState>): boolean {
+  #update(change: Partial<SittingState>): void {
     this.state = { ...this.state, ...change };
-    return this.#saveState();
+    this.#saveState();
   }
 
-  /** Returns false if storage refused the write. A read-only tab writes nothing. */
-  #saveState(): boolean {
-    return this.#page.connection.readOnly || writeStored(sittingKey, this.state);
+  #saveState(): void {
+    if (!this.#page.connection.readOnly) writeStored(sittingKey, this.state);
   }
 
   async #loadTasks(): Promise<void> {
     if (this.tasks.length > 0) return;
     const { exam, seed } = this.paper;
-    const [all, settings] = await Promise.all([loadAllTasks(), settingsOf(currentSandbox.id)]);
-    const draw = settings[drawSetting];
+    const all = await loadAllTasks();
+    const draw = readStored<unknown>(drawKey, undefined);
     this.tasks = draw
       ? readDraw(draw, all, exam, seed)
-      : createPaper(tasksOfSitting(all, await this.#session.imports.load(), this.state), exam, seed);
+      : createPaper(tasksOfSitting(all, this.#session.imports.all, this.state), exam, seed);
     this.#needsToStoreDraw = !draw;
   }
 
-  /** Stores the draw in IndexedDB, because the files of a teacher's tasks could fill localStorage. */
-  #storeDraw(): Promise<void> {
-    return storeSettings(currentSandbox.id, { [drawSetting]: writeDraw(this.tasks) });
-  }
-
-  /**
-   * Stores a missing draw. Formats 1 and 2 had none, and derived the variations from the current tasks. If this fails,
-   * the next page load tries again.
-   */
+  /** Stores a missing draw. Formats 1 and 2 had none, and derived the variations from the current tasks. */
   #upgrade(): void {
     this.#needsToStoreDraw = false;
-    this.#storeDraw().then(
-      () => this.#update({ format: initialSitting.format }),
-      () => {},
-    );
+    writeStored(drawKey, drawOf(this.tasks));
+    this.#update({ format: initialSitting.format });
   }
 
   #tick(): void {
@@ -219,7 +208,8 @@ export class Sitting {
       }
       if (isPractice(this.paper)) void disposeOfOtherPracticeSandboxes();
       const host = createExamHost(this.#page, cluster);
-      const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load(), waitForNodes(host)]);
+      const [bank] = await Promise.all([loadBank(), waitForNodes(host)]);
+      const imports = this.#session.imports.all;
       const { tasks: drawn, hollowTasks, origins } = drawPaper(bank, imports, this.paper);
       const templates = hasOnlyHollowNodes(cluster) ? hollowTasks : drawn;
       if (templates.length === 0) throw new Error('It needs Linux nodes, and this cluster has only hollow nodes.');
@@ -228,14 +218,14 @@ export class Sitting {
       const worker = extraWorkerFor(templates);
       if (worker && !cluster.processes().some(({ name }) => name === worker))
         throw new Error(`This cluster has no node ${worker}.`);
-      // Full storage must not prevent the exam. The draw is then stored later.
-      await this.#storeDraw().catch(() => (this.#needsToStoreDraw = true));
+      writeStored(drawKey, drawOf(this.tasks));
+      this.#update({ tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length });
+      // After a reload, the set-up must be known to have begun.
+      if (!(await unsaved.flush())) throw new Error('Browser storage is full.');
       await setUpPaper(this.tasks, host, (done) => {
-        const started = { tasks: templates.map(({ id }) => id), origins, omitted: drawn.length - templates.length };
-        if (done === 0 && !this.#update(started)) throw new Error('Browser storage is full.');
         this.prepared = done;
       });
-      await (await import('../../../cluster/storage/index.ts')).flushRunning();
+      await (await import('../../../cluster/storage/operations.ts')).flushRunning();
       this.#page.faults.read();
       this.#restartedAt = longAgo;
       this.now = pageNow();
@@ -253,13 +243,12 @@ export class Sitting {
   /** Moves to a new sandbox, because repeating a half-finished set-up would run some of its commands twice. */
   async startOver(): Promise<never> {
     await this.#page.files.flush();
-    const [bank, imports] = await Promise.all([loadBank(), this.#session.imports.load()]);
-    const tasks = attempt(() => drawPaper(bank, imports, this.paper))?.tasks;
+    const bank = await loadBank();
+    const tasks = attempt(() => drawPaper(bank, this.#session.imports.all, this.paper))?.tasks;
     const sandbox = await createExamSandbox(this.paper, tasks, this.state.extraTime);
     await disposeOf(currentSandbox.id);
-    if (!findSandbox(currentSandbox.id))
-      attempt(() => writeEntry({ ...requireSandbox(sandbox), title: currentSandbox.title }));
-    switchSandbox(sandbox, `#${ownPaper}`);
+    if (!findSandbox(currentSandbox.id)) updateSandbox(sandbox, { title: currentSandbox.title });
+    await switchSandbox(sandbox, `#${ownPaper}`);
     return new Promise(() => {});
   }
 
@@ -346,15 +335,14 @@ export class Sitting {
   #store(result: ExamResult): void {
     this.isWithheld = this.isOthersWork;
     if (this.isWithheld) return;
-    this.#resultId ??= unusedResultId(currentSandbox.id);
-    if (storeResult(this.#resultId, result)) this.#saveState();
-    else
-      this.result = { ...result, notes: [...result.notes, 'Browser storage is full, so this result is not stored.'] };
+    this.#resultId ??= examResults.unusedId(currentSandbox.id);
+    examResults.set(this.#resultId, result);
+    this.#saveState();
   }
 
   /** Stores a withheld result, once the learner has confirmed that it is their own. */
   claim(): void {
-    siteStorage.removeItem(scopedKey(othersSittingSetting));
+    removeStored(othersSittingKey);
     this.isOthersWork = false;
     if (this.result) this.#store(this.result);
   }

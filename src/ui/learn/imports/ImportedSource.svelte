@@ -1,6 +1,6 @@
 <!-- The imported lessons and exam tasks of one source, with their errors. -->
 <script lang="ts">
-  import type { ImportedLesson } from '../../../cluster/storage/learner/imported-record.ts';
+  import type { ImportedLesson } from '../../../cluster/learner/imported-lesson.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import LessonCard from '../content/LessonCard.svelte';

@@ -1,6 +1,6 @@
 import { mount, unmount } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
-import { splitLessons } from '../../../cluster/storage/learner/imported-record.ts';
+import { splitLessons } from '../../../cluster/learner/imported-lesson.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import ImportedSource from './ImportedSource.svelte';
 

@@ -1,6 +1,6 @@
 // Imports and removes lessons at the learner's request.
 
-import { baseId } from '../../../cluster/storage/learner/imported-id.ts';
+import { baseId } from '../../../cluster/learner/imported-id.ts';
 import {
   addLesson,
   type ImportedLesson,
@@ -9,8 +9,8 @@ import {
   type Texts,
   titleOf,
   updateLesson,
-} from '../../../cluster/storage/learner/imported-record.ts';
-import { adoptProgress, removeProgress } from '../../../cluster/storage/learner/progress.ts';
+} from '../../../cluster/learner/imported-lesson.ts';
+import { lessonProgress } from '../../../cluster/storage/index.ts';
 import { readImported } from '../../../lessons/format/imported.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { withRetryAfter } from '../../../lib/http/github.ts';
@@ -70,10 +70,8 @@ export class Importer {
     await this.#run(async () => {
       const isRemoved = ({ id, source }: ImportedLesson) =>
         source === first.source && lessons.some((each) => each.id === id);
-      const isStored = await this.#imports.change((all) => all.filter((each) => !isRemoved(each)));
-      if (!isStored)
-        throw new Error('Browser storage is full or unavailable, so this removal lasts only until a reload.');
-      lessons.forEach(removeProgress);
+      await this.#imports.change((all) => all.filter((each) => !isRemoved(each)));
+      lessons.forEach(lessonProgress.remove);
     });
   }
 
@@ -82,7 +80,7 @@ export class Importer {
     const texts = await read((path, codePage) => guesses.push(`${path} is not Unicode and was read as ${codePage}.`));
     const found = splitLessons(texts, source, address);
     if (found.length === 0) throw new Error(`There is no lesson.md in ${source}, and no scenario's index.json.`);
-    const before = await this.#imports.load();
+    const before = this.#imports.all;
     const offered = address ? found : chooseSources(before, found);
     const refusals = offered.map((lesson) => refusalOf(before, lesson));
     const lessons = offered.filter((_, index) => !refusals[index]);
@@ -92,14 +90,14 @@ export class Importer {
       separate.includes(lesson) ? addLesson(list, lesson) : updateLesson(list, lesson);
     const isStored = await this.#imports.change((all) => lessons.reduce(withLesson, all));
     this.#imports.address = '';
+    const added = this.#imports.all.slice(before.length);
+    added.forEach(lessonProgress.adopt);
     if (!isStored) {
       throw new Error(
         'Browser storage is full or unavailable, so you will have to import these lessons again after a reload.',
       );
     }
 
-    const added = this.#imports.all.slice(before.length);
-    added.forEach(adoptProgress);
     const updated = lessons.length - added.length;
     const sentences: string[] = [];
     if (added.length > 0) sentences.push(`Added ${counted(added.length, 'lesson')}.`);

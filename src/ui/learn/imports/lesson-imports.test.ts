@@ -1,13 +1,13 @@
 import { strToU8, zipSync } from 'fflate';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { qualifiedId } from '../../../cluster/storage/learner/imported-id.ts';
-import { keysUnder } from '../../../cluster/storage/sandboxes/list.ts';
-import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { qualifiedId } from '../../../cluster/learner/imported-id.ts';
+import { lessonProgress } from '../../../cluster/storage/learner/progress.ts';
+import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { openPage } from '../../../cluster/storage/testing/page.ts';
 import { lessonCatalog } from '../../../lessons/index.ts';
 import { writeProgress } from '../../../lessons/progress/progress-file.ts';
 import { readStudent } from '../../../lessons/progress/student.ts';
-import { progressKey, readProgress } from '../../../lessons/render/view.ts';
-import { writeStored } from '../../state/local-storage.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import type { LessonCatalog } from '../session/catalog.ts';
 import { LessonImports } from '../session/lesson-imports.svelte.ts';
 import { passedOf, workOf } from '../session/progress.ts';
@@ -24,17 +24,14 @@ const confirm = vi.fn();
 let faults: ReturnType<typeof stubBrowser>;
 let imports: LessonImports;
 
-function newBrowser() {
-  imports?.disconnect();
+async function newBrowser() {
   faults = stubBrowser();
+  await openPage();
   imports = new LessonImports(catalog);
   vi.stubGlobal('confirm', confirm.mockReset());
 }
 beforeEach(newBrowser);
-afterEach(() => {
-  imports.disconnect();
-  vi.unstubAllGlobals();
-});
+afterEach(unstubBrowser);
 
 const lesson = (title: string, summary = 'B') =>
   `---\ntitle: ${title}\nsummary: ${summary}\nminutes: 1\n---\n## C\n\n- [ ] \`ready\` Do it.\n  - check: Pod/web\n`;
@@ -47,8 +44,8 @@ async function open(name: string, files: Record<string, string>) {
   return importer.status;
 }
 const openLab = (name: string, title: string) => open(name, { 'lab/lesson.md': lesson(title) });
-const done = readProgress({ passed: ['ready'] });
-const pass = (source: string) => writeStored(progressKey('~lab', source), done);
+const done = { passed: ['ready'] };
+const pass = (source: string) => recordIn('drydock', { id: '~lab', source }).pass(['ready']);
 const lessons = async () => (await imports.list()).lessons;
 const listed = async () => (await lessons()).map((each) => `${each.title} ${passedOf(each)}`);
 
@@ -56,7 +53,7 @@ test('imports add and update, and lessons are removed one by one', async () => {
   await openLab('1.zip', 'Pods');
   await openLab('2.zip', 'Jobs');
   await open('1.zip', { 'extra/lesson.md': lesson('Extra') });
-  expect(keysUnder('')).toEqual([]);
+  expect(lessonProgress.all()).toEqual([]);
   pass('1.zip');
   await open('1.zip', { 'v2/lab/lesson.md': lesson('Pods', 'Revised') });
   expect((await lessons())[1]).toMatchObject({ id: '~lab', summary: 'Revised' });
@@ -68,7 +65,7 @@ test('imports add and update, and lessons are removed one by one', async () => {
   expect(await listed()).toEqual(['Extra 0', 'Pods 1', 'Jobs 0']);
   confirm.mockReturnValue(true);
   await new Importer(imports).remove(imports.all.slice(0, 1));
-  expect([await listed(), keysUnder('')]).toEqual([['Jobs 0', 'Extra 0'], []]);
+  expect([await listed(), lessonProgress.all()]).toEqual([['Jobs 0', 'Extra 0'], []]);
   expect(imports.find('~lab')?.source).toBe('2.zip');
 });
 
@@ -126,7 +123,8 @@ test.each([
   ['lessons-aside/1.zip', { '~lab': done }],
   ['lesson/~lab', done],
 ])('progress in %s returns with its lost lesson', async (key, value) => {
-  writeStored(key, value);
+  localStorage.setItem(`drydock/${key}`, JSON.stringify(value));
+  await openPage();
   await openLab('1.zip', 'Pods');
   await openLab('2.zip', 'Jobs');
   expect(await listed()).toEqual(['Pods 1', 'Jobs 0']);
@@ -139,13 +137,15 @@ test('an import that does not fit can be used, and is stored with the next chang
   faults.inject();
   await openLab('2.zip', 'Jobs');
   expect([await listed(), imports.problem]).toEqual([['Pods 0', 'Jobs 0'], '']);
+  await openPage();
+  expect(new LessonImports(catalog).all).toHaveLength(2);
 });
 
 test('a teacher reads progress correctly after importing in another order', async () => {
   await openLab('2 (1).zip', 'Jobs');
   pass('2 (1).zip');
   const file = writeProgress('Alex', new Date(0), await lessons(), workOf);
-  newBrowser();
+  await newBrowser();
   await openLab('1.zip', 'Pods');
   await openLab('2.zip', 'Jobs');
   expect(Object.keys(readStudent(file, await lessons()).results)).toEqual([imports.all[1]?.id]);

@@ -1,6 +1,6 @@
 // Reads lessons from local files, a zip archive or a URL. Only files that belong to a lesson are read.
 
-import type { Texts } from '../../../cluster/storage/learner/imported-record.ts';
+import type { Texts } from '../../../cluster/learner/imported-lesson.ts';
 import { aliasesOf } from '../../../lessons/format/file-names.ts';
 import { diagramFiles, lessonFiles } from '../../../lessons/format/imported.ts';
 import { indexFiles, rootOf, scenarioFiles } from '../../../lessons/killercoda/index-file.ts';

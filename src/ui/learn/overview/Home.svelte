@@ -9,6 +9,9 @@
   import Logo from '../../common/Logo.svelte';
   import { reload } from '../../common/load-failures.ts';
   import TabScope from '../../common/TabScope.svelte';
+  import LearnerBadge from '../../learners/LearnerBadge.svelte';
+  import { useFeatures } from '../../state/features.ts';
+  import { learner } from '../../state/learner.svelte.ts';
   import ExamsSection from '../exams/ExamsSection.svelte';
   import { examOffers, unfinishedPapers } from '../exams/papers.ts';
   import { listResults } from '../exams/results.ts';
@@ -23,6 +26,7 @@
   import Teaching from './Teaching.svelte';
 
   let { session }: { session: LessonSession } = $props();
+  const { layout } = useFeatures();
   /** The review is part of the course, and has no tab. */
   const labels = {
     lessons: 'Course',
@@ -78,10 +82,12 @@
           <a class="hstack" href="#{each}" aria-current={each === tab ? 'page' : undefined}>{label}</a>
         {/each}
       </nav>
+      {#if learner.isKnown && !layout.narrow}<LearnerBadge place="bar" />{/if}
       <button type="button" class="back hstack" aria-label="Back to the cluster" onclick={() => dialog.close()}>
         <Icon name="back" size={14} /><span class="wide">Back to the cluster</span><span class="narrow">Cluster</span>
       </button>
     </section>
+    {#if learner.isKnown && layout.narrow}<LearnerBadge place="line" />{/if}
     {#key place}
       <div class="scroll fill-height">
         <div class="place">

@@ -1,9 +1,9 @@
 <!-- The sandboxes of lessons with their sizes. The learner can delete single ones, or those of all completed lessons. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { deleteSandbox } from '../../../cluster/storage/index.ts';
-  import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { isLessonSandbox, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
+  import { currentSandbox } from '../../../cluster/storage/index.ts';
+  import { deleteSandbox } from '../../../cluster/storage/operations.ts';
   import { recordIn, wasCreatedFor } from '../../../lessons/sandboxes/stored.ts';
   import { counted } from '../../common/counted.ts';
   import { sentenceOf } from '../../sandboxes/format.ts';
@@ -14,7 +14,7 @@
   import { SandboxSizes } from '../../sandboxes/sizes.svelte.ts';
   import Panel from '../content/Panel.svelte';
   import type { LessonSummary } from '../session/catalog.ts';
-  import { isDone, passedOf, tasksOf } from '../session/progress.ts';
+  import { isDone, passedOf, progressOf, tasksOf } from '../session/progress.ts';
 
   let { lessons }: { lessons: readonly LessonSummary[] } = $props();
   const operation = new Operation();
@@ -29,22 +29,21 @@
   const completed = $derived(
     rows.filter((sandbox) => {
       const lesson = lessonOf(sandbox);
-      return lesson && isDone(lesson) && sandbox.id !== currentSandbox.id;
+      // A lesson that is being practised again is not completed here.
+      return lesson && isDone(lesson, progressOf(lesson.id, lesson.source)) && sandbox.id !== currentSandbox.id;
     }),
   );
 
   function noteOf(sandbox: Sandbox): RowNote {
     const lesson = lessonOf(sandbox);
     if (!lesson) return { status: 'Not in the course', onDelete: '' };
-    const { earlierAttempt, progress } = recordIn(sandbox.id, lesson);
+    const { isReplaced, progress, lastSandbox } = recordIn(sandbox.id, lesson);
     const ofAll = (passed: number) => `${passed} of ${counted(tasksOf(lesson).length, 'task')}`;
-    if (earlierAttempt) {
-      const passed = ofAll(earlierAttempt.progress.passed.length);
-      return { status: `Earlier attempt, ${passed}`, onDelete: `Nor can that attempt's progress (${passed}).` };
-    }
-    const isCopy = progress.sandbox !== sandbox.id && rows.some(({ id }) => id === progress.sandbox);
-    const status = isDone(lesson) ? 'Completed' : ofAll(passedOf(lesson));
-    return { status: isCopy ? 'Other copy' : status, onDelete: 'Your progress is kept.' };
+    const onDelete = 'Your progress is kept.';
+    if (isReplaced) return { status: `Earlier attempt, ${ofAll(progress.passed.length)}`, onDelete };
+    const isCopy = lastSandbox !== sandbox.id && rows.some(({ id }) => id === lastSandbox);
+    const status = isDone(lesson, progress) ? 'Completed' : ofAll(passedOf(lesson, progress));
+    return { status: isCopy ? 'Other copy' : status, onDelete };
   }
 
   async function closePrompt() {

@@ -43,7 +43,7 @@
   const shortPath = $derived(path && paths[path].isShort && !isSearching ? paths[path] : undefined);
   const compact = $derived(!isSearching && found.length > maxSummaries);
   const findsExams = $derived(hasExams && examQuery.test(search));
-  const done = $derived(onPath.filter(isDone).length);
+  const done = $derived(onPath.filter((lesson) => isDone(lesson)).length);
   const pending = $derived(onPath.filter((lesson) => isPending(lesson) && lesson.minutes > 0));
 
   const languageOf = (part: string) => (part === '' || part === assignmentsTitle ? undefined : course.language);

@@ -1,14 +1,17 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { currentSandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
+import { lessonProgress } from '../../../cluster/storage/learner/progress.ts';
+import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
-import { type LessonSummary, type Progress, progressKey } from '../../../lessons/render/view.ts';
-import { writeStored } from '../../state/local-storage.ts';
+import { addEntry } from '../../../cluster/storage/testing/entries.ts';
+import { oldProgress } from '../../../cluster/storage/testing/old-progress.ts';
+import { progressKey } from '../../../lessons/progress/record.ts';
+import type { LessonSummary } from '../../../lessons/render/view.ts';
 import { resumeLesson } from './resume.ts';
 
 const lessons = ['a', 'b', 'c'].map((id) => ({ id, tasks: [['x'], ['y'], []] }) as unknown as LessonSummary);
 const resume = (open = '') => resumeLesson(lessons, open, lessons);
-const work = (id: string, progress: Partial<Progress>) =>
-  writeStored(progressKey(id), { started: true, sandbox: currentSandbox.id, ...progress });
+const work = (id: string, progress: object) =>
+  lessonProgress.add(progressKey(id), oldProgress({ started: true, sandbox: currentSandbox.id, ...progress }));
 
 beforeEach(() => void stubBrowser());
 afterEach(() => void vi.unstubAllGlobals());
@@ -17,7 +20,7 @@ test('prefers the open lesson, then the one that was last opened or worked on', 
   work('a', { began: 2, sandbox: 'sandbox-a' });
   work('b', { began: 1, ended: 3, step: 1, passed: ['x'] });
   expect(resume()).toMatchObject({ id: 'b', detail: 'Step 2 of 3 · 1 of 2 tasks passed' });
-  writeEntry({ id: 'sandbox-a', title: 'A', owner: 'a@course', created: 2, opened: 4 });
+  addEntry('sandbox-a', { title: 'A', owner: 'a@course', created: 2, opened: 4 });
   expect([resume()?.id, resume('c')?.id]).toEqual(['a', 'c']);
   work('c', { began: 5, sandbox: 'other' });
   expect(resume()?.id).toBe('c');
@@ -57,7 +60,8 @@ test('a revised lesson stays completed, and its new recap questions are offered 
   const steps = [0, 2, 1].map((stored) => ({ name: '', stored }));
   const revised = { ...lessons[0], added: { y: 2 }, steps, questions: [{ id: '2+2.0', step: 2 }] };
   const course = [revised as unknown as LessonSummary, lessons[1]!];
-  const target = (progress: Partial<Progress>) => {
+  const target = (progress: object) => {
+    stubBrowser();
     work('a', { passed: ['x'], ...progress });
     return resumeLesson(course, '', course);
   };

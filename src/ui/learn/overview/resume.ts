@@ -1,6 +1,6 @@
 // Chooses what "Continue where you left off" opens, from stored progress.
 
-import { currentSandbox, listSandboxes } from '../../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, listSandboxes } from '../../../cluster/storage/index.ts';
 import { examMode } from '../../state/exam-mode.svelte.ts';
 import { storedSitting, unfinishedPapers } from '../exams/papers.ts';
 import type { LessonSummary } from '../session/catalog.ts';
@@ -50,28 +50,34 @@ function lastWorkedOn(lessons: Lessons): { lesson: LessonSummary | undefined; ti
   const [latest] = lessons
     .map((lesson) => ({ lesson, ...progressOf(lesson.id, lesson.source) }))
     .filter((each) => each.started)
-    .map(({ lesson, sandbox, began, ended }) => ({ lesson, time: Math.max(began, ended, opened.get(sandbox) ?? 0) }))
+    .map(({ lesson, bookmark, began, lastPass }) => ({
+      lesson,
+      time: Math.max(began, lastPass, opened.get(bookmark.value.sandbox) ?? 0),
+    }))
     .sort((a, b) => b.time - a.time);
   return { lesson: latest?.lesson, time: latest?.time ?? 0 };
 }
 
 function positionIn(lesson: LessonSummary): string {
   const steps = lesson.tasks.length;
-  const { step: stored, passed } = progressOf(lesson.id, lesson.source);
+  const progress = progressOf(lesson.id, lesson.source);
+  const stored = progress.bookmark.value.step;
   // As in viewLesson, an untouched lesson opens at its first step.
-  const order = stored > 0 || passed.length > 0 ? lesson.steps : undefined;
+  const order = stored > 0 || progress.passed.length > 0 ? lesson.steps : undefined;
   const index = (order ?? []).findIndex((each) => each.stored === stored);
   const step = index >= 0 ? index + 1 : Math.min(stored + 1, steps);
   const position = `Step ${step} of ${steps}`;
-  const tasks = tasksOf(lesson).length;
-  return tasks > 0 ? `${position} · ${passedOf(lesson)} of ${tasks} tasks passed` : position;
+  const tasks = tasksOf(lesson, progress).length;
+  return tasks > 0 ? `${position} · ${passedOf(lesson, progress)} of ${tasks} tasks passed` : position;
 }
 
 /** The open or most recent lesson. If that is completed, the next pending one of `candidates`. */
 export function resumeLesson(lessons: Lessons, openId: string, candidates: Lessons): Target | undefined {
   const open = lessons.find(({ id }) => id === openId);
   const { lesson, time } = open ? { lesson: open, time: Number.POSITIVE_INFINITY } : lastWorkedOn(lessons);
-  if (lesson && (open ? !isDone(lesson) : isPending(lesson))) {
+  // A completed lesson that is being practised again continues too.
+  const attempt = lesson && progressOf(lesson.id, lesson.source);
+  if (lesson && (open ? !isDone(lesson, attempt) : isPending(lesson, attempt))) {
     const { id, title, language } = lesson;
     return { kind: 'lesson', id, title, titleLanguage: language, detail: positionIn(lesson), time };
   }

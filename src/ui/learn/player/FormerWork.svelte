@@ -1,7 +1,8 @@
 <!-- Tells the learner where their work is, if this lesson cannot go on there or a lesson was taken out of the course. -->
 <script lang="ts">
-  import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
-  import { ownIdPrefix } from '../../../cluster/storage/site/course.ts';
+  import { ownIdPrefix } from '../../../cluster/browser/site.ts';
+  import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
+  import { currentSandbox } from '../../../cluster/storage/index.ts';
   import { leaveFor, sandboxes } from '../../sandboxes/sandboxes.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
   import { stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { flushSync, onDestroy, onMount } from 'svelte';
   import { on } from 'svelte/events';
-  import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { currentSandbox } from '../../../cluster/storage/index.ts';
   import { announceText } from '../../common/announce.ts';
   import { PaneFocus } from '../../common/pane-focus.ts';
   import SandboxError from '../../sandboxes/SandboxError.svelte';

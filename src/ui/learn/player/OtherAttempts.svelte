@@ -1,7 +1,7 @@
 <!-- Leads to the lesson's other sandboxes: the attempts that a reset has replaced, and copies. -->
 <script lang="ts">
-  import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
-  import { currentSandbox, type Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { isLessonSandbox, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
+  import { currentSandbox } from '../../../cluster/storage/index.ts';
   import { otherCopies } from '../../../lessons/sandboxes/placement.ts';
   import { earlierAttempts } from '../../../lessons/sandboxes/reset.ts';
   import { isSharedByLessons } from '../../../lessons/sandboxes/stored.ts';
@@ -42,7 +42,7 @@
   <ul>
     <li>
       <span role="alert">
-        This attempt was replaced in another tab, so what you do here counts only if you bring it back.
+        The lesson was reset in another tab, so this is now an earlier attempt. What you pass here still counts.
       </span>
       {@render bringBack(currentSandbox)}
     </li>

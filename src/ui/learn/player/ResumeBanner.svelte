@@ -1,6 +1,6 @@
 <!-- A new tab opens the learner's own sandbox. This leads back to the lesson that they had open before. -->
 <script lang="ts">
-  import type { Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
   import Banner from '../../common/Banner.svelte';
   import type { LessonSession } from '../session/session.svelte.ts';
 

@@ -1,11 +1,11 @@
 // Reads the review's items from storage, and records their results.
 
-import { lessonKey } from '../../../cluster/storage/learner/progress-record.ts';
-import { reviewResults, storeReviewResult } from '../../../cluster/storage/learner/review.ts';
+import { lessonKey } from '../../../cluster/learner/progress.ts';
+import { lessonProgress } from '../../../cluster/storage/index.ts';
 import { nextResult, type ReviewItem, reviewItems, selectReview } from '../../../lessons/review/schedule.ts';
 import { pageNow } from '../../state/page-time.ts';
 import type { LessonSummary } from '../session/catalog.ts';
-import { progressOf } from '../session/progress.ts';
+import { workOf } from '../session/progress.ts';
 
 const keyOf = ({ id, source }: LessonSummary) => lessonKey(id, source);
 
@@ -13,7 +13,7 @@ const keyOf = ({ id, source }: LessonSummary) => lessonKey(id, source);
 export function planReview(lessons: readonly LessonSummary[]): { items: ReviewItem[]; nextDay: string } {
   const now = pageNow();
   const all = lessons.flatMap((lesson) =>
-    reviewItems(lesson, progressOf(lesson.id, lesson.source), reviewResults(keyOf(lesson)), now),
+    reviewItems(lesson, workOf(lesson.id, lesson.source), lessonProgress.reviews(keyOf(lesson)), now),
   );
   const items = selectReview(all, now);
   if (items.length > 0 || all.length === 0) return { items, nextDay: '' };
@@ -23,5 +23,6 @@ export function planReview(lessons: readonly LessonSummary[]): { items: ReviewIt
 
 export function recordResult(item: ReviewItem, isRecalled: boolean): void {
   const lesson = keyOf(item.lesson);
-  storeReviewResult(lesson, item.key, nextResult(item, reviewResults(lesson)[item.key], isRecalled, pageNow()));
+  const result = nextResult(item, lessonProgress.reviews(lesson)[item.key], isRecalled, pageNow());
+  lessonProgress.addReviews(lesson, { [item.key]: result });
 }

@@ -1,13 +1,12 @@
 // Gives the sandbox the objects of the course's `manifests`, once for each cluster that the page runs.
 
+import { ownIdPrefix } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { ownIdPrefix } from '../../../cluster/storage/site/course.ts';
+import { currentSandbox, readStored } from '../../../cluster/storage/index.ts';
 import { loadCourse } from '../../../lessons/courses/load.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import type { Features } from '../../state/features.ts';
-import { readStored } from '../../state/local-storage.ts';
 import { pause } from '../../state/page-time.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection'>;

@@ -1,13 +1,16 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { defaultClusterConfig, racksConfig } from '../../../cluster/config/config.ts';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
-import { requireSandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
+import { requireSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { readStored, writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { addEntry } from '../../../cluster/storage/testing/entries.ts';
 import { lessonStash } from '../../../files/path.ts';
 import type { Lesson } from '../../../lessons/format/format.ts';
 import { planCluster } from '../../../lessons/runner/cluster-plan.ts';
 import { adoptSandbox, copyLessonFiles, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import { formerSandboxOf, placeLesson } from '../../../lessons/sandboxes/placement.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { giveLessonFiles, stashedLessons, unstashLesson } from '../../state/files/lesson-files.ts';
 
@@ -28,16 +31,8 @@ const withImage = (image: string) => ({ ...defaultClusterConfig, imageMap: { sho
 const place = (lesson: string, plan: { owner: string }) => placeLesson({ id: lesson, title: '', tasks: [] }, plan);
 
 function list(owner?: string) {
-  writeEntry({
-    id: 'sandbox-1',
-    owner,
-    isolated: Boolean(owner),
-    slot: owner && 'lesson',
-    title: 'Lab',
-    created: 0,
-    opened: 0,
-  });
-  localStorage.setItem(`drydock/lesson/${id}`, JSON.stringify({ format: 4, sandbox: 'sandbox-1' }));
+  addEntry('sandbox-1', { owner, isolated: Boolean(owner), slot: owner && 'lesson' });
+  recordIn('sandbox-1', { id }).makeCurrent();
   return requireSandbox('sandbox-1');
 }
 
@@ -54,7 +49,7 @@ test('finds the sandbox of a lesson that gained, changed or lost its own cluster
   const former = (owner?: string) =>
     formerSandboxOf({ id }, owner ? { owner, config: defaultClusterConfig } : { owner: `${id}@course` })?.id;
   list();
-  localStorage.setItem(`sandbox-1/drydock/lesson-state/${id}`, JSON.stringify({ started: true, format: 2 }));
+  writeStored(`lesson-state/${id}`, { started: true }, 'sandbox-1');
   expect([former(), former(`${id}@a`)]).toEqual([undefined, 'sandbox-1']);
   list(`${id}@a`);
   expect([former(), former(`${id}@a`), former(`${id}@b`)]).toEqual(['sandbox-1', undefined, 'sandbox-1']);
@@ -69,21 +64,21 @@ test('a bundled lesson finds the sandbox that it got under its former ID', () =>
 
 test('a sandbox continues with other images, but not with other nodes', async () => {
   const sandbox = list((await planFor(withImage('nginx'))).owner);
-  localStorage.setItem('sandbox-1/drydock/config', JSON.stringify(withImage('nginx')));
+  writeStored('config', withImage('nginx'), 'sandbox-1');
   const plans = await Promise.all([withImage('httpd'), defaultClusterConfig, racksConfig()].map(planFor));
   const found = await Promise.all(plans.map((plan) => findFormerWork({ id }, plan)));
   expect(found.map((work) => work?.canContinue)).toEqual([true, true, false]);
   expect(place(id, plans[0]!)).toEqual({ kind: 'create' });
-  await adoptSandbox(sandbox, plans[0]!);
+  adoptSandbox(sandbox, plans[0]!);
   expect(place(id, plans[0]!)).toEqual({ kind: 'switch', id: 'sandbox-1' });
-  expect(JSON.parse(localStorage.getItem('sandbox-1/drydock/config')!)).toEqual(withImage('httpd'));
+  expect(readStored('config', {}, 'sandbox-1')).toEqual(withImage('httpd'));
 });
 
 test("the course's image map does not count as a change of the lesson's images", async () => {
   list((await planFor(withImage('nginx'))).owner);
   const config = { ...defaultClusterConfig, imageMap: { cart: 'redis', shop: 'nginx' } };
-  localStorage.setItem('sandbox-1/drydock/config', JSON.stringify(config));
-  localStorage.setItem('sandbox-1/drydock/course/image-map', JSON.stringify({ cart: 'redis' }));
+  writeStored('config', config, 'sandbox-1');
+  writeStored('course/image-map', { cart: 'redis' }, 'sandbox-1');
   expect(await findFormerWork({ id }, await planFor(withImage('httpd')))).toMatchObject({ canContinue: true });
 });
 
@@ -93,7 +88,7 @@ test.each([
 ])("a lesson's edited file that is %s follows it to another sandbox", async (_, path, owners) => {
   const sandbox = list(`${id}@a`);
   await withSandboxFiles(sandbox, (tree) => tree.writeFile(path, 'edited', { parents: true }));
-  localStorage.setItem('sandbox-1/drydock/lesson-files', JSON.stringify(owners));
+  writeStored('lesson-files', owners, 'sandbox-1');
   expect(await copyLessonFiles(id, sandbox, files.tree)).toBe(true);
   give(id, 'web.yaml');
   expect(files.get('web.yaml')?.text).toBe('edited');

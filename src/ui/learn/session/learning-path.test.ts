@@ -1,15 +1,16 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { learnerSettings } from '../../../cluster/storage/learner/settings.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import type { PathName } from '../../../lessons/format/format.ts';
 import { lessonsOn, withExamPaths } from '../../../lessons/paths.ts';
-import { type LessonSummary, progressKey } from '../../../lessons/render/view.ts';
-import { writeStored } from '../../state/local-storage.ts';
+import type { LessonSummary } from '../../../lessons/render/view.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import { currentPath, keepCorePath, storePath, whatFollows } from './learning-path.ts';
 
 const lesson = (id: string, ...paths: PathName[]) =>
   ({ id, paths: withExamPaths(paths), tasks: [['task']] }) as unknown as LessonSummary;
 const course = [lesson('a', 'core'), lesson('b', 'cka'), lesson('c', 'core', 'ckad'), lesson('d', 'exam')];
-const complete = (id: string) => writeStored(progressKey(id), { started: true, passed: ['task'] });
+const complete = (id: string) => recordIn('drydock', { id }).pass(['task']);
 
 beforeEach(() => void stubBrowser());
 afterEach(() => void vi.unstubAllGlobals());
@@ -39,7 +40,7 @@ test('a course without the chosen path is shown whole', () => {
 });
 
 test('the path exam stands for both exams, in stored choices and in front matter', () => {
-  writeStored('lesson-path', 'exam');
+  learnerSettings.set('lesson-path', 'exam');
   const ids = (path: PathName | undefined) => lessonsOn(path, course).map(({ id }) => id);
   expect(ids(currentPath(course))).toEqual(['b', 'c', 'd']);
   expect(ids('cka')).toEqual(['b', 'd']);

@@ -1,14 +1,12 @@
 // The learning path that the learner is on.
 
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import type { PathName } from '../../../lessons/format/format.ts';
 import { lessonsOn, paths } from '../../../lessons/paths.ts';
-import { readStored, writeStored } from '../../state/local-storage.ts';
 import type { LessonSummary } from './catalog.ts';
 import { isDone, isOutgrown, passedOf } from './progress.ts';
 
 type Lessons = readonly LessonSummary[];
-
-const storageKey = 'lesson-path';
 
 /** The paths that have lessons in this course. */
 export const pathsOf = (lessons: Lessons): PathName[] =>
@@ -17,12 +15,12 @@ export const pathsOf = (lessons: Lessons): PathName[] =>
 /** Undefined means the whole course. Until the learner chooses, or works on another lesson, it is the core path. */
 export function currentPath(lessons: Lessons): PathName | undefined {
   const hasLeftCore = lessons.some((lesson) => !lesson.paths.includes('core') && passedOf(lesson) > 0);
-  const chosen = readStored<string>(storageKey, hasLeftCore ? '' : 'core');
+  const chosen = learnerSettings.get('lesson-path') ?? (hasLeftCore ? '' : 'core');
   return pathsOf(lessons).find((name) => name === chosen);
 }
 
 export function storePath(path: PathName | undefined): void {
-  writeStored(storageKey, path ?? '');
+  learnerSettings.set('lesson-path', path ?? '');
 }
 
 /** Call when a lesson is completed, so that trying a linked lesson later does not take the learner off the core path. */

@@ -1,8 +1,7 @@
 // Opens a link to a lesson directly in that lesson's sandbox, which saves starting another cluster and a reload.
 
-import { redirectTo } from '../../../cluster/storage/sandboxes/list.ts';
+import { readStored, redirectTo } from '../../../cluster/storage/index.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
-import { readStored } from '../../state/local-storage.ts';
 import type { LessonCatalog } from './catalog.ts';
 import { parseHash } from './lesson-url.ts';
 

@@ -1,7 +1,7 @@
 // Finds a lesson and its sandbox, for the session and for a URL that names a lesson when the page loads.
 
-import { isLessonSandbox } from '../../../cluster/storage/sandboxes/kinds.ts';
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { isLessonSandbox } from '../../../cluster/sandbox/kinds.ts';
+import { currentSandbox, unsaved } from '../../../cluster/storage/index.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import { type FormerWork, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import {
@@ -32,25 +32,23 @@ export async function locateLesson(
   catalog: LessonCatalog,
   imports: LessonImports,
 ): Promise<LocatedLesson> {
-  const imported = await imports.load();
+  const imported = imports.all;
   const record = imports.find(wanted);
-  if (record && !(await imports.store()))
+  if (record && !(await unsaved.flush()))
     throw new Error("It does not fit in this browser's storage. Free some space, then open it again.");
   const id = record?.id ?? wanted;
   const [plan, summary] = await Promise.all([catalog.plan(id, imported), catalog.summary(id, imported)]);
   const lesson = { ...summary, source: record?.source };
   const formerWork = await findFormerWork(lesson, plan);
   const needsOffer = Boolean(plan.scenario || plan.config?.imageMap || formerWork?.canContinue);
-  const isEarlierAttempt =
-    isLessonSandbox(currentSandbox) && recordIn(currentSandbox.id, lesson).earlierAttempt !== undefined;
+  const isEarlierAttempt = isLessonSandbox(currentSandbox) && recordIn(currentSandbox.id, lesson).isReplaced;
   return { lesson, plan, place: placeLesson(lesson, plan), formerWork, needsOffer, isEarlierAttempt };
 }
 
 /** The ID of a lesson's sandbox, which may be new. Undefined if the page should start the current one. */
 export async function sandboxForLink(id: string, catalog: LessonCatalog): Promise<string | undefined> {
   const imports = new LessonImports(catalog);
-  const located = await locateLesson(id, catalog, imports).finally(() => imports.disconnect());
-  const { lesson, plan, place, needsOffer } = located;
+  const { lesson, plan, place, needsOffer } = await locateLesson(id, catalog, imports);
   if (place.kind === 'switch') return place.id;
   return place.kind === 'create' && !needsOffer ? ensureLessonSandbox(lesson, plan) : undefined;
 }

@@ -1,31 +1,31 @@
 // Reads a lesson's stored progress.
 
-import { readReport, type Work } from '../../../cluster/storage/learner/work.ts';
+import { attemptOf, type Progress, recordOfWork } from '../../../cluster/learner/progress.ts';
+import { lessonProgress } from '../../../cluster/storage/index.ts';
+import { progressKey } from '../../../lessons/progress/record.ts';
 import { answerKeys, requiredTasks } from '../../../lessons/progress/revisions.ts';
-import { progressKey, readProgress } from '../../../lessons/render/view.ts';
-import { readStored } from '../../state/local-storage.ts';
 import type { LessonSummary } from './catalog.ts';
 
-export const progressOf = (id: string, source?: string) => readProgress(readStored(progressKey(id, source), undefined));
+/** The current attempt. */
+export const progressOf = (id: string, source?: string): Progress =>
+  attemptOf(lessonProgress.get(progressKey(id, source)));
 
-export function workOf(id: string, source?: string): Work {
-  const progress = progressOf(id, source);
-  return readReport({ ...progress, answers: { ...progress.answers, ...progress.firstAnswers } });
-}
+/** What all attempts have achieved. The functions below use this, unless they are given an attempt. */
+export const workOf = (id: string, source?: string): Progress =>
+  recordOfWork(lessonProgress.get(progressKey(id, source)));
 
-export const tasksOf = (lesson: LessonSummary): string[] => requiredTasks(lesson, progressOf(lesson.id, lesson.source));
+export const tasksOf = (lesson: LessonSummary, progress = workOf(lesson.id, lesson.source)): string[] =>
+  requiredTasks(lesson, progress);
 
-export function passedOf(lesson: LessonSummary): number {
-  const { passed } = progressOf(lesson.id, lesson.source);
-  return tasksOf(lesson).filter((task) => passed.includes(task)).length;
-}
+export const passedOf = (lesson: LessonSummary, progress = workOf(lesson.id, lesson.source)): number =>
+  tasksOf(lesson, progress).filter((task) => progress.passed.includes(task)).length;
 
-export const isDone = (lesson: LessonSummary): boolean =>
-  lesson.tasks.flat().length > 0 && passedOf(lesson) === tasksOf(lesson).length;
+export const isDone = (lesson: LessonSummary, progress = workOf(lesson.id, lesson.source)): boolean =>
+  lesson.tasks.flat().length > 0 && passedOf(lesson, progress) === tasksOf(lesson, progress).length;
 
 /** Whether it is still to be taken. A lesson without tasks cannot be completed, so opening it is enough. */
-export const isPending = (lesson: LessonSummary): boolean =>
-  lesson.tasks.flat().length > 0 ? !isDone(lesson) : !progressOf(lesson.id, lesson.source).started;
+export const isPending = (lesson: LessonSummary, progress = workOf(lesson.id, lesson.source)): boolean =>
+  lesson.tasks.flat().length > 0 ? !isDone(lesson, progress) : !progress.started;
 
 /** Whether it is an introduction, and the learner has passed a task of a later lesson that is not imported. */
 export function isOutgrown(lesson: LessonSummary, course: readonly LessonSummary[]): boolean {
@@ -37,6 +37,6 @@ export function isOutgrown(lesson: LessonSummary, course: readonly LessonSummary
 
 /** How many questions of the last step have no answer. */
 export function openRecapQuestions({ id, source, tasks, questions = [] }: LessonSummary): number {
-  const { answers } = progressOf(id, source);
+  const { answers } = workOf(id, source);
   return questions.filter((each) => each.step === tasks.length - 1 && answerKeys(answers, each).length === 0).length;
 }

@@ -1,17 +1,16 @@
 // What the lesson runner gets from the page: commands, storage, files and time.
 
+import { siteCourse } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { siteCourse } from '../../../cluster/storage/site/course.ts';
+import { currentSandbox } from '../../../cluster/storage/index.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
 import { scriptMode } from '../../../files/mode.ts';
 import type { LessonFile } from '../../../lessons/format/format.ts';
+import { hostIn } from '../../../lessons/sandboxes/stored.ts';
 import type { ShellIo } from '../../../shell/command.ts';
 import type { Features } from '../../state/features.ts';
 import { collect, type KubectlModule } from '../../state/kubectl.ts';
-import { readStored, writeStored } from '../../state/local-storage.ts';
-import { pageNow } from '../../state/page-time.ts';
 import type { RunHost } from './catalog.ts';
 
 /** Runs the commands of action scripts, in the directory that `directoryFor` returns. */
@@ -48,6 +47,7 @@ export function createRunHost(
   const type = (line: string, hangup: AbortSignal) =>
     new Promise<void>((onEnd) => page.terminalRequests.open({ kind: 'script', line, hangup, onEnd }));
   const waitForCourse = async () => (await import('./course-objects.svelte.ts')).courseObjectsOf(page, cluster).settled;
+  const records = hostIn(currentSandbox.id, source);
   return {
     cluster,
     waitForCourse: siteCourse && waitForCourse,
@@ -55,18 +55,15 @@ export function createRunHost(
     commands: scriptCommands(page, (files) =>
       memoryFiles(Object.fromEntries(files.map(({ name, text }) => [name, text]))),
     ),
-    sandbox: currentSandbox.id,
-    source,
-    recall: (key) => readStored<unknown>(key, undefined),
+    ...records,
     // only the tab that runs the cluster stores progress
-    keep: cluster.readOnly ? () => {} : writeStored,
+    ...(cluster.readOnly && { keep() {}, progress: { ...records.progress, add() {} } }),
     put: async ({ name, text }) => {
       if (page.files.get(name)?.text === text) return;
       // Unlike the editor's write, this fails if storage is full, and keeps text that is in the editor only.
       await page.files.forKubectl().write(name, text, { parents: true, ...scriptMode(text) });
       page.files.show(name);
     },
-    now: pageNow,
     later: (milliseconds, callback) => dilatedClock.after(milliseconds, callback),
   };
 }

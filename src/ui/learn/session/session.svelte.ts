@@ -1,9 +1,10 @@
 // The open lesson: opens it in its sandbox, runs it on the page's cluster and closes it.
 // Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
+import { ownIdPrefix, siteCourse } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { findSandbox, type Sandbox, sandboxUrl } from '../../../cluster/storage/sandboxes/list.ts';
-import { ownIdPrefix, siteCourse } from '../../../cluster/storage/site/course.ts';
+import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
+import { findSandbox, readStored, removeStored, sandboxUrl, writeStored } from '../../../cluster/storage/index.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { Answer } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
@@ -13,8 +14,7 @@ import { messageOf } from '../../../lib/errors.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
 import type { Features } from '../../state/features.ts';
-import { onOtherTab, readStored, removeStored, writeStored } from '../../state/local-storage.ts';
-import { pageNow, repeat } from '../../state/page-time.ts';
+import { repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonRun, LessonView } from './catalog.ts';
 import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
@@ -162,11 +162,10 @@ export class LessonSession {
       else this.#page.layout.lessonOpen = false;
     }
     addEventListener('hashchange', follow);
-    const unwatch = onOtherTab((key) => key.startsWith('lessons-') && void this.imports.refresh());
+    const unwatch = this.imports.connect();
     return () => {
       removeEventListener('hashchange', follow);
       unwatch();
-      this.imports.disconnect();
     };
   }
 
@@ -328,14 +327,14 @@ export class LessonSession {
   /** Continues in the lesson's former sandbox, with the images that it has now. */
   adoptSandbox(sandbox: Sandbox): Promise<void> {
     return this.#enter(async (_, plan) => {
-      await (await loadFormerWork()).adoptSandbox(sandbox, plan);
+      (await loadFormerWork()).adoptSandbox(sandbox, plan);
       return sandbox.id;
     });
   }
 
   /** Starts the lesson again in a new sandbox. This attempt is kept. */
   reset(): Promise<void> {
-    return this.#enter(async (lesson, plan) => (await loadReset()).resetLesson(lesson, plan, pageNow()));
+    return this.#enter(async (lesson, plan) => (await loadReset()).resetLesson(lesson, plan));
   }
 
   /** Leaves a sandbox that other lessons share for a new one, with the progress and the lesson's files. */

@@ -1,22 +1,24 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { readStored, writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
+import { closePage } from '../../../cluster/storage/testing/close-page.ts';
+import { LessonRecord } from '../../../lessons/progress/record.ts';
+import { recordIn } from '../../../lessons/sandboxes/stored.ts';
 import type { Features } from '../../state/features.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import type { LessonCatalog, LessonRun, LessonView, RunHost } from './catalog.ts';
+import { workOf } from './progress.ts';
 // preloaded, because fake timers do not wait for a dynamic import
-import '../../../cluster/storage/learner/imported-lessons.ts';
 import '../../../lessons/sandboxes/former-work.ts';
 import './locate.ts';
 import './run-host.ts';
 import { LessonSession } from './session.svelte.ts';
 
-const stored = new Map<string, string>();
-
 beforeEach(() => {
   vi.useFakeTimers();
-  stored.clear();
+  closePage();
   // these lessons were begun in the sandbox that the page shows
   for (const id of ['one', 'two', 'three', 'four', 'exam', '100%', '~lab/a'])
-    stored.set(`drydock/lesson-state/${id}`, JSON.stringify({ started: true, format: 2 }));
+    writeStored(`lesson-state/${id}`, { started: true });
   const move = (_state: unknown, _title: string, url: string) => {
     location.hash = url.startsWith('#') ? url : '';
   };
@@ -24,11 +26,6 @@ beforeEach(() => {
   vi.stubGlobal('history', { pushState: move, replaceState: move });
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('removeEventListener', () => {});
-  vi.stubGlobal('localStorage', {
-    getItem: (key: string) => stored.get(key) ?? null,
-    setItem: (key: string, value: string) => void stored.set(key, value),
-    removeItem: (key: string) => void stored.delete(key),
-  });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -141,16 +138,18 @@ test('a lesson moves to a replaced cluster, and a read-only tab stores no progre
   await vi.advanceTimersByTimeAsync(100);
   runs[0]?.ready();
   await vi.advanceTimersByTimeAsync(0);
-  runs[0]?.host.keep('lesson/one', { step: 3 });
-  expect(stored.has('drydock/lesson/one')).toBe(false);
+  const passIn = (host: RunHost) => {
+    new LessonRecord('one', host).pass(['a']);
+    return [workOf('one').passed, recordIn('drydock', { id: 'one' }).state.passed];
+  };
+  expect(passIn(runs[0]!.host)).toEqual([[], []]);
 
   const own = {};
   page.connection.cluster = own;
   await vi.advanceTimersByTimeAsync(1200);
   expect(runs[0]?.closed).toBe(true);
   expect(runs[1]?.host.cluster).toBe(own);
-  runs[1]?.host.keep('lesson/one', { step: 3 });
-  expect(stored.has('drydock/lesson/one')).toBe(true);
+  expect(passIn(runs[1]!.host)).toEqual([['a'], ['a']]);
   session.close();
 });
 
@@ -173,7 +172,6 @@ test.each([
 test('a URL keeps its step if the imported lesson has another ID in this browser', async () => {
   const { session, runs } = open();
   session.imports.all = [{ format: 1, id: '~lab~tag', source: 'a', address: '', root: '', texts: {}, position: 0 }];
-  vi.spyOn(session.imports, 'load').mockResolvedValue(session.imports.all);
   session.open('~lab', 'übung');
   await vi.advanceTimersByTimeAsync(300);
   runs[0]?.ready();
@@ -263,7 +261,7 @@ test('opening a sandbox without a lesson closes the lesson pane', () => {
 test('loading a sandbox does not start a lesson that was last open but is not set up there', async () => {
   const { session, page, runs } = open();
   page.layout.lessonOpen = true;
-  stored.set('drydock/lesson-open', '"new"');
+  writeStored('lesson-open', 'new');
   session.connect();
   await vi.advanceTimersByTimeAsync(100);
   expect([runs, page.layout.lessonOpen, location.hash]).toEqual([[], false, '']);
@@ -272,8 +270,8 @@ test('loading a sandbox does not start a lesson that was last open but is not se
 test("a page without the course does not reopen the course's own lesson, and leaves it open for the course", async () => {
   const { session, page } = open();
   page.layout.lessonOpen = true;
-  stored.set('drydock/lesson-open', '"course.lab"');
+  writeStored('lesson-open', 'course.lab');
   session.connect();
   await vi.advanceTimersByTimeAsync(100);
-  expect([session.id, page.layout.lessonOpen, stored.get('drydock/lesson-open')]).toEqual(['', false, '"course.lab"']);
+  expect([session.id, page.layout.lessonOpen, readStored('lesson-open', '')]).toEqual(['', false, 'course.lab']);
 });

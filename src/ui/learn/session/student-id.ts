@@ -1,12 +1,11 @@
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import { randomNameSuffix } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
-import { readStored, writeStored } from '../../state/local-storage.ts';
 
-const generated = randomNameSuffix(systemRandom);
-
-/** This browser's ID, which distinguishes students with the same name. It is not a secret. */
+/** The learner's ID, which distinguishes students with the same name. It is not a secret. */
 export function studentId(): string {
-  const id = readStored('student-id', generated);
-  if (id === generated) writeStored('student-id', id);
+  const stored = learnerSettings.get('student-id');
+  const id = stored ?? randomNameSuffix(systemRandom);
+  if (!stored) learnerSettings.set('student-id', id);
   return id;
 }

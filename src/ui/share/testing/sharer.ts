@@ -3,7 +3,7 @@
 import { expect, onTestFinished } from 'vitest';
 import { defaultClusterConfig } from '../../../cluster/config/config.ts';
 import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
-import type { RecipeSteps } from '../../../cluster/storage/sandbox-file/sandbox-recipe.ts';
+import type { RecipeSteps } from '../../../cluster/sandbox/sandbox-recipe.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
 import * as kubectlModule from '../../../kubectl/index.ts';

@@ -1,7 +1,9 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { redirectTo, type Sandbox, writeEntry } from '../../../cluster/storage/sandboxes/list.ts';
-import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
-import { returnHome } from '../../../cluster/storage/testing/return-home.ts';
+import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
+import { redirectTo } from '../../../cluster/storage/sandboxes/navigation.ts';
+import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { addEntry } from '../../../cluster/storage/testing/entries.ts';
+import { openPage } from '../../../cluster/storage/testing/page.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
@@ -18,12 +20,12 @@ beforeEach(() => {
 });
 afterEach(async () => {
   for (const files of opened.splice(0)) await files.flush();
-  returnHome();
+  unstubBrowser();
 });
 
 /** Loads the page with a sandbox. `bashrc`: the file that it already has. */
 function open(id: string, given: Pick<Sandbox, 'foreign'> & { bashrc?: string } = {}) {
-  writeEntry({ id, title: id, created: 0, opened: 0, foreign: given.foreign });
+  addEntry(id, { foreign: given.foreign });
   redirectTo(id);
   const tree = getOrInsert(trees, id, () => new FileTree());
   const files = new EditorFiles({ tree, isNew: false });
@@ -52,9 +54,10 @@ test('an existing file and its edits, but not its removal, reach the other sandb
   expect([open('home').text, open('lesson').text]).toEqual([undefined, 'two']);
 });
 
-test("the learner's dotfiles, as 0.7 stores them, reach a new sandbox", () => {
+test("the learner's dotfiles, as 0.7 stores them, reach a new sandbox", async () => {
   localStorage.setItem('drydock/dotfile/.bashrc', '"alias k=kubectl\\n"');
   localStorage.setItem('drydock/dotfile/.vimrc', '"set number\\n"');
+  await openPage();
   const { files, text } = open('lesson');
   expect([text, files.get('.vimrc')?.text]).toEqual(['alias k=kubectl\n', 'set number\n']);
 });

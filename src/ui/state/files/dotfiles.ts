@@ -3,32 +3,33 @@
 // Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
 // sandbox. A sandbox or lesson that has a different file keeps it to itself. A foreign sandbox takes no part.
 
-import { currentSandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { getsLearnerProfile } from '../../../cluster/storage/sandboxes/trust.ts';
+import {
+  currentSandbox,
+  getsLearnerProfile,
+  learnerSettings,
+  readStored,
+  writeStored,
+} from '../../../cluster/storage/index.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { checksum } from '../../../lib/encoding/checksum.ts';
 import { attempt } from '../../../lib/errors.ts';
-import { readStored, writeStored } from '../local-storage.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { fileOwners } from './lesson-files.ts';
 
-const dotfiles = ['.bashrc', '.vimrc'];
-/** In characters. The learner's copy is in localStorage, which is small. */
+const dotfiles = ['.bashrc', '.vimrc'] as const;
+type Dotfile = (typeof dotfiles)[number];
+/** In characters. Every page load reads the learner's copy. */
 const maxLength = 32_768;
 
-const sharedKey = (name: string) => `dotfile/${name}`;
 /** A setting of the sandbox: the checksum of its file when that last had the learner's text. */
 const baseKey = (name: string) => `dotfile-base/${name}`;
 const checksumOf = (text: string) => checksum(toBytes(text));
 
 const markSynchronized = (name: string, text: string) => writeStored(baseKey(name), checksumOf(text));
 
-function sharedText(name: string): string | undefined {
-  const stored = readStored<unknown>(sharedKey(name), undefined);
-  return typeof stored === 'string' ? stored : undefined;
-}
+const sharedText = (name: Dotfile) => learnerSettings.get(`dotfile/${name}`);
 
 /** Whether a path is a dotfile with the learner's text, which is then also stored outside this sandbox. */
 export function isSynchronizedDotfile(tree: FileTree, path: string): boolean {
@@ -47,7 +48,7 @@ function pull(files: EditorFiles, name: string, text: string): void {
   });
 }
 
-function sync(files: EditorFiles, name: string): void {
+function sync(files: EditorFiles, name: Dotfile): void {
   if (fileOwners(files)[name] !== undefined) return;
   const shared = sharedText(name);
   const base = readStored<number | undefined>(baseKey(name), undefined);
@@ -64,7 +65,8 @@ function sync(files: EditorFiles, name: string): void {
   if (file.text === shared) markSynchronized(name, shared);
   else if (isUnedited && shared !== undefined) pull(files, name, shared);
   else if (base !== undefined || shared === undefined) {
-    if (writeStored(sharedKey(name), file.text)) markSynchronized(name, file.text);
+    learnerSettings.set(`dotfile/${name}`, file.text);
+    markSynchronized(name, file.text);
   }
 }
 

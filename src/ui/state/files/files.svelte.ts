@@ -1,6 +1,7 @@
 // The editor's reactive view of the sandbox's file tree. It adds the order of the files, the tabs and what was last
-// applied, which are small settings in localStorage.
+// applied, which are settings of the sandbox.
 
+import { readStored, writeStored } from '../../../cluster/storage/index.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import {
   absolute,
@@ -18,7 +19,6 @@ import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { checksum } from '../../../lib/encoding/checksum.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { ownPaper } from '../exam-mode.svelte.ts';
-import { readStored, writeStored } from '../local-storage.ts';
 import { debounced, repeat } from '../page-time.ts';
 import { commandFiles } from './command-files.ts';
 import { EditorFile, numberedName, withFormatOf } from './editor-file.ts';

@@ -1,32 +1,26 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
+import { readStored, storedKeys, writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
+import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
+import { openPage } from '../../../cluster/storage/testing/page.ts';
 import { FileTree } from '../../../files/file-tree.ts';
 import { pathOf } from '../../../files/path.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { EditSession } from '../editor/edit-session.svelte.ts';
 import { EditorFiles } from './files.svelte.ts';
-import { giveLessonFiles, migrateLessonStash } from './lesson-files.ts';
+import { giveLessonFiles } from './lesson-files.ts';
 import { giveStarterFiles } from './starter-files.ts';
 
-const settings = new Map<string, string>();
 const binary = Uint8Array.of(0x1f, 0x8b, 0xff, 0);
 
 beforeEach(() => {
   vi.useFakeTimers();
-  settings.clear();
-  vi.stubGlobal('localStorage', {
-    get length() {
-      return settings.size;
-    },
-    key: (i: number) => [...settings.keys()][i] ?? null,
-    getItem: (key: string) => settings.get(key) ?? null,
-    removeItem: (key: string) => void settings.delete(key),
-    setItem: (key: string, value: string) => void settings.set(key, value),
-  });
+  stubBrowser();
 });
 
 afterEach(() => {
   vi.useRealTimers();
-  vi.unstubAllGlobals();
+  unstubBrowser();
 });
 
 function open(contents: Record<string, string | Uint8Array> = {}, tree = new FileTree()) {
@@ -109,11 +103,12 @@ test('commands change the file of kubectl edit, which leaves nothing behind', as
 });
 
 test('the order, open file and applied texts of earlier releases keep their meaning', async () => {
-  settings.set('drydock/files', '["c","gone","a"]').set('drydock/file-open', '"a"');
-  settings.set('drydock/applied', '{"a":"same","c":"earlier"}');
+  writeStored('files', ['c', 'gone', 'a']);
+  writeStored('file-open', 'a');
+  writeStored('applied', { a: 'same', c: 'earlier' });
   const first = open({ a: 'same', b: '', c: 'later' });
   await first.flush();
-  expect(settings.get('drydock/applied')).not.toContain('same');
+  expect(JSON.stringify(readStored('applied', 'same'))).not.toContain('same');
   const files = open({}, first.tree);
   expect([files.names, files.openName]).toEqual([['c', 'a', 'b'], 'a']);
   expect(files.names.filter((name) => files.changedSinceApplied(name))).toEqual(['c']);
@@ -121,7 +116,8 @@ test('the order, open file and applied texts of earlier releases keep their mean
 
 test('a large project of an earlier release opens with few tabs, and closed tabs stay closed', async () => {
   const names = ['web.yaml', ...Array.from({ length: 40 }, (_, i) => `chart/${i}.yaml`)];
-  settings.set('drydock/files', JSON.stringify(names)).set('drydock/file-open', '"chart/30.yaml"');
+  writeStored('files', names);
+  writeStored('file-open', 'chart/30.yaml');
   const files = open(Object.fromEntries(names.map((name) => [name, name])));
   expect([files.tabs.names, files.openName]).toEqual([['web.yaml', 'chart/30.yaml'], 'chart/30.yaml']);
   for (const name of files.tabs.names) files.tabs.close(name);
@@ -134,7 +130,7 @@ test('files in memory leave the settings of stored files alone', async () => {
   const files = new EditorFiles({ tree: new FileTree(), isNew: true, error: 'blocked' });
   give(files, 'one', 'web.yaml');
   await files.flush();
-  expect([...settings]).toEqual([]);
+  expect(storedKeys('')).toEqual([]);
 });
 
 test('the list follows folders that are moved and removed', () => {
@@ -191,12 +187,16 @@ test('a stashed lesson file keeps its bytes across a reload', async () => {
 });
 
 test('lesson files stashed by an earlier release return', async () => {
-  settings.set('drydock/lesson-files-away', '{"one/a":"edited","one/former":"too"}');
-  const files = open();
-  await migrateLessonStash(files.tree);
-  expect(settings.has('drydock/lesson-files-away')).toBe(false);
-  give(files, 'one', 'a');
-  expect(textsOf(files)).toEqual({ a: 'edited', former: 'too' });
+  vi.useRealTimers();
+  localStorage.setItem('drydock/lesson-files-away', '{"one/a":"edited","one/former":"too"}');
+  await openPage();
+  expect(localStorage.getItem('drydock/lesson-files-away')).toBeNull();
+  await withSandboxFiles({ id: 'drydock' }, async (tree) => {
+    const files = open({}, tree);
+    give(files, 'one', 'a');
+    expect(textsOf(files)).toEqual({ a: 'edited', former: 'too' });
+    await files.flush();
+  });
 });
 
 test("the handle of a file on the user's computer follows the file, not its name", async () => {
@@ -215,7 +215,7 @@ test('the order in which tabs were used survives a reload', async () => {
   for (const name of ['c', 'b']) files.show(name);
   await files.flush();
   expect(open({}, files.tree).tabs.recent).toEqual(['b', 'c', 'a']);
-  settings.set([...settings.keys()].find((key) => key.endsWith('file-tabs'))!, '{"names":["a","b","c"],"preview":""}');
+  writeStored('file-tabs', { names: ['a', 'b', 'c'], preview: '' });
   expect(open({}, files.tree).tabs.recent).toEqual(['b', 'a', 'c']);
 });
 

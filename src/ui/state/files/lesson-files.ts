@@ -3,12 +3,9 @@
 //
 // Invariant: files are moved, never replaced.
 
+import { readStored, writeStored } from '../../../cluster/storage/index.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
-import { scriptMode } from '../../../files/mode.ts';
 import { dirname, home, lessonStash, pathOf } from '../../../files/path.ts';
-import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { readStored, removeStored, writeStored } from '../local-storage.ts';
-import { numberedName } from './editor-file.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { samples } from './samples.ts';
 
@@ -111,16 +108,4 @@ export function unstashLesson(files: EditorFiles, owner: string, wanted: string)
 function removeEmptyParents(tree: FileTree, name: string): void {
   for (let path = dirname(pathOf(name)); path.startsWith(`${home}/`); path = dirname(path))
     if (tree.lstat(path)?.type === 'directory' && tree.readdir(path).length === 0) tree.remove(path);
-}
-
-/** Moves the stash of earlier releases out of localStorage. If this rejects, it is still there. */
-export async function migrateLessonStash(tree: FileTree): Promise<void> {
-  const texts = Object.entries(readStored<Record<string, string>>('lesson-files-away', {}));
-  if (texts.length === 0) return;
-  for (const [key, text] of texts) {
-    const isTaken = (path: string) => tree.stat(path) !== undefined && !sameBytes(tree.readFile(path), toBytes(text));
-    tree.writeFile(numberedName(`${lessonStash}/${key}`, isTaken), text, { parents: true, ...scriptMode(text) });
-  }
-  await tree.sync();
-  removeStored('lesson-files-away');
 }

@@ -1,12 +1,12 @@
 // The editor's writes that storage has not confirmed. The file tree undoes a write that storage refuses, so the text is
-// held here and retried. If it is still refused when the page closes, it waits in localStorage for the next load.
+// held here and retried. If it is still refused when the page closes, it waits in a journal for the next load.
 
+import { unsavedEdits } from '../../../cluster/storage/index.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
 import { scriptMode } from '../../../files/mode.ts';
 import { nameOf, pathOf, unusedPath } from '../../../files/path.ts';
 import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { readStored, removeStored, storedKeys, writeStored } from '../local-storage.ts';
 import { pageNow } from '../page-time.ts';
 
 interface Write {
@@ -51,7 +51,7 @@ export class PendingWrites {
 
   discard(name: string): void {
     this.#writes.delete(name);
-    if (this.#journaled.delete(name)) removeStored(`unsaved/${name}`);
+    if (this.#journaled.delete(name)) unsavedEdits.remove(name);
     this.#onChange(name);
   }
 
@@ -90,20 +90,19 @@ export class PendingWrites {
 
   writeJournal(): void {
     for (const [name, { text, time }] of this.failures) {
-      const isStored = writeStored(`unsaved/${name}`, { text, time });
-      if (isStored) this.#journaled.add(name);
+      unsavedEdits.set(name, { text, time });
+      this.#journaled.add(name);
     }
   }
 
   /** Repeats the writes of a closed page. If a file has changed since, both versions are kept. */
   replayJournal(): void {
-    for (const key of storedKeys('unsaved/')) {
-      const name = key.slice('unsaved/'.length);
-      const { text, time = 0 } = readStored<Partial<Write> | null>(key, null) ?? {};
-      if (typeof text !== 'string' || this.#holds(name, text)) removeStored(key);
+    for (const [name, edit] of unsavedEdits.list()) {
+      const { text, time = 0 } = (edit ?? {}) as Partial<Write>;
+      if (typeof text !== 'string' || this.#holds(name, text)) unsavedEdits.remove(name);
       else if (this.#isNewerThan(name, time)) {
         this.#writeConflictCopy(name, text);
-        removeStored(key);
+        unsavedEdits.remove(name);
       } else {
         this.#journaled.add(name);
         this.write(name, text);

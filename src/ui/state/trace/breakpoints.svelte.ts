@@ -2,11 +2,11 @@
 // Invariant: any pause, including a breakpoint, cancels the target.
 
 import { SvelteMap } from 'svelte/reactivity';
+import { readStored, writeStored } from '../../../cluster/storage/index.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { UnplacedEvent } from '../../../trace/event.ts';
 import { type Stop, stopsAt } from '../../../trace/stops.ts';
 import type { Features } from '../features.ts';
-import { readStored, writeStored } from '../local-storage.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection'>;
 

@@ -1,10 +1,10 @@
 // Pauses and resumes the cluster, and tracks its pending steps.
 
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 import type { ConductorState } from '../../../trace/conductor.ts';
 import { isDecision } from '../../../trace/decisions.ts';
 import type { Features } from '../features.ts';
-import { readStored, writeStored } from '../local-storage.ts';
 
 type Dependencies = Pick<Features, 'breakpoints' | 'connection' | 'layout' | 'timeline'>;
 
@@ -13,7 +13,7 @@ export class Stepping {
   /** Hides the next step while the user predicts it. */
   predicting = $state(false);
   /** Whether stepping stops at every gate or only at decisions. */
-  everyStep = $state(readStored('stepping-every-step', readStored('every-step', false)));
+  everyStep = $state(learnerSettings.get('stepping-every-step') ?? false);
   /** A lesson's Pause is usually followed by a command, so only a breakpoint brings up the timeline. */
   #keepsPanel = false;
   readonly #page: Dependencies;
@@ -29,7 +29,7 @@ export class Stepping {
 
   setEveryStep(every: boolean): void {
     this.everyStep = every;
-    writeStored('stepping-every-step', every);
+    learnerSettings.set('stepping-every-step', every);
     this.#page.connection.cluster?.conductor.select(every ? () => true : isDecision);
   }
 

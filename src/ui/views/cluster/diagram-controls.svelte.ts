@@ -1,6 +1,6 @@
 // The search and zoom of the cluster diagram, shared between the diagram and the toolbar.
 
-import { readStored, writeStored } from '../../state/local-storage.ts';
+import { learnerSettings } from '../../../cluster/storage/index.ts';
 
 const minZoom = 0.5;
 const maxZoom = 2.5;
@@ -9,10 +9,10 @@ export class DiagramControls {
   text = $state('');
   /** Set by the diagram while there is a search. */
   matches = $state.raw<{ count: number; selectFirst: () => void } | undefined>();
-  zoom = $state(readStored('zoom', 1));
+  zoom = $state(learnerSettings.get('zoom') ?? 1);
 
   setZoom(zoom: number): void {
     this.zoom = Math.min(maxZoom, Math.max(minZoom, Math.round(zoom * 10) / 10));
-    writeStored('zoom', this.zoom);
+    learnerSettings.set('zoom', this.zoom);
   }
 }

@@ -1,6 +1,6 @@
 <!-- The banner of a sandbox that is a replay of `whatif`, unless it has been dismissed. -->
 <script lang="ts">
-  import { currentSandbox, keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { currentSandbox, keepSandbox } from '../../../cluster/storage/index.ts';
   import Banner from '../../common/Banner.svelte';
   import ReplayControls from './ReplayControls.svelte';
   import { readReplay, removeReplay } from './stored-replay.ts';

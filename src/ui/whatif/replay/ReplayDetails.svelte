@@ -1,6 +1,6 @@
 <!-- The causes of a replay's outcome, the limits of its model, and what becomes of its sandbox. -->
 <script lang="ts">
-  import { keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+  import { keepSandbox } from '../../../cluster/storage/index.ts';
   import type { Cause } from '../../../whatif/causes/cause.ts';
   import NamedText from '../../common/NamedText.svelte';
   import { disposalOf } from '../../sandboxes/disposal.ts';

@@ -1,8 +1,8 @@
 // Recognizes the learner's edits in a replay. Each one makes the sandbox permanent, so a doubtful case counts as one.
 
 import { installerUser, policyUser } from '../../../cluster/config/plan.ts';
-import type { Sandbox } from '../../../cluster/storage/sandboxes/list.ts';
-import { settingKeys } from '../../../cluster/storage/sandboxes/settings.ts';
+import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
+import { unsavedEdits } from '../../../cluster/storage/index.ts';
 import type { FileTree } from '../../../files/file-tree.ts';
 import type { UnplacedEvent } from '../../../trace/event.ts';
 import { isSynchronizedDotfile } from '../../state/files/dotfiles.ts';
@@ -24,7 +24,6 @@ export const isFileEdit = (tree: FileTree, path: string): boolean => !isSynchron
 
 /** For a replay that no tab has open. A release without replays may have opened it, and left its mark as it was. */
 export function hasEditedFiles(tree: FileTree, { id, created }: Sandbox): boolean {
-  // An edit that could not be written is in a setting instead.
-  if (settingKeys(id).some((key) => key.startsWith('drydock/unsaved/'))) return true;
+  if (unsavedEdits.list(id).length > 0) return true;
   return tree.walk('/').some(([path, { type, mtime }]) => type === 'file' && mtime > created && isFileEdit(tree, path));
 }

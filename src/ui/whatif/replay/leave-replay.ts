@@ -1,7 +1,7 @@
 // Returns from a replay to the sandbox that it was opened from.
 
 import { lockNameOf } from '../../../cluster/browser/page-lock.ts';
-import { currentSandbox, findSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, findSandbox } from '../../../cluster/storage/index.ts';
 import { leaveFor, prepareToLeave } from '../../sandboxes/sandboxes.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import { pause } from '../../state/page-time.ts';

@@ -1,7 +1,7 @@
 // Opens a cell of a run as a replay. It gets a new tab, because leaving the learner's sandbox would restart its
 // containers.
 
-import { sandboxUrl } from '../../../cluster/storage/sandboxes/list.ts';
+import { sandboxUrl } from '../../../cluster/storage/index.ts';
 import type { OpenedReplay, ReplayRequest, Run, SimulatorPool } from '../../../whatif/host.ts';
 import type { StoredRun } from '../stored-run.ts';
 import { planReplay } from './plan.ts';

@@ -3,24 +3,22 @@
 // Invariant: only a replay that is still disposable is deleted. An edit makes it the learner's own.
 
 import { isSystemNamespace } from '../../../addons/system-namespaces.ts';
-import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
-import { addSandbox, asSettings, writeContent } from '../../../cluster/storage/sandbox-file/import.ts';
-import { readConfig } from '../../../cluster/storage/sandbox-file/sandbox-recipe.ts';
-import { deleteSandbox } from '../../../cluster/storage/sandboxes/delete.ts';
-import { replaySlot } from '../../../cluster/storage/sandboxes/kinds.ts';
+import { replaySlot, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
+import { readConfig } from '../../../cluster/sandbox/sandbox-recipe.ts';
 import {
   currentSandbox,
   findSandbox,
+  isForeign,
   keepSandbox,
   listSandboxes,
-  type Sandbox,
-} from '../../../cluster/storage/sandboxes/list.ts';
-import { isForeign } from '../../../cluster/storage/sandboxes/trust.ts';
+  readStored,
+  withSandboxFiles,
+} from '../../../cluster/storage/index.ts';
+import { addSandbox, asSettings, deleteSandbox, writeContent } from '../../../cluster/storage/operations.ts';
 import { wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries } from '../../../files/archive.ts';
 import type { Run } from '../../../whatif/host.ts';
 import { titleFrom } from '../../sandboxes/format.ts';
-import { readStored } from '../../state/local-storage.ts';
 import { storeRun } from '../stored-run.ts';
 import { replayTitle } from './describe.ts';
 import { hasEditedFiles } from './edits.ts';

@@ -1,7 +1,7 @@
 // The course of a replay in its own sandbox: it prepares the cluster, pauses it, and injects the disruption on request.
 
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { currentSandbox, keepSandbox } from '../../../cluster/storage/sandboxes/list.ts';
+import { currentSandbox, keepSandbox } from '../../../cluster/storage/index.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { randomHex } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';

@@ -6,7 +6,7 @@
 import type { Node, Pod } from '../../../api/generated/types.ts';
 import { formatMicroTime, formatTime, parseTime } from '../../../api/time.ts';
 import { rackAnnotation } from '../../../cluster/config/config.ts';
-import { backupOfEntries } from '../../../cluster/storage/etcd/backup-of-entries.ts';
+import { backupOfEntries } from '../../../cluster/storage/operations.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import type { ReplayPlan } from './plan.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parseClusterConfig } from '../../../cluster/config/parse-config.ts';
+import { writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
-import { writeStored } from '../../state/local-storage.ts';
 import { describeReplay } from './describe.ts';
 import { objectsOf } from './plan.ts';
 import { readReplay } from './stored-replay.ts';

@@ -85,7 +85,7 @@ test.each([
   const script = `base='github.com/kubernetes-sigs/gateway-api/config/crd?ref=v1.6.1'
     mkdir overlay; echo "{namespace: shop, resources: ['$base']}" > overlay/kustomization.yaml
     ${line}`;
-  const { shell } = await openShell({});
+  const { shell } = await openShell();
   await c.run(shell.run(script, { ...io, fetch, web, hint }));
   expect(seen.err).toBe('');
   await c.ok(`kubectl delete crd/httproutes.${group} validatingadmissionpolicybinding/a`);

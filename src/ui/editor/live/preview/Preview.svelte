@@ -1,9 +1,9 @@
 <!-- The rendered output of the open chart file or kustomization. Its height does not depend on the output. -->
 <script lang="ts">
+  import { readStored, writeStored } from '../../../../cluster/storage/index.ts';
   import Icon from '../../../common/Icon.svelte';
   import HighlightedYaml from '../../../common/yaml/HighlightedYaml.svelte';
   import { useFeatures } from '../../../state/features.ts';
-  import { readStored, writeStored } from '../../../state/local-storage.ts';
   import { later } from '../../../state/page-time.ts';
   import type { Rendering } from './render.ts';
   import { Renderer } from './renderer.ts';

@@ -1,0 +1,135 @@
+// Lists, adds and erases the learners of this site.
+//
+// Invariant: erasing deletes all of a learner's records but the claims in one transaction, which needs no space. A page
+// of another learner then erases the claimed sandboxes, and the database.
+
+import { deleteDB } from 'idb';
+import { randomHex } from '../../../env/random.ts';
+import { systemRandom } from '../../../env/system-random.ts';
+import { Database } from '../database.ts';
+import { deleteOldLearner } from '../legacy/remains.ts';
+import { running } from '../sandboxes/access.ts';
+import { collectLeftovers } from '../sandboxes/delete.ts';
+import { rethrowNoSpace } from '../sandboxes/space.ts';
+import { forgetLayout } from '../site/first-paint.ts';
+import {
+  databaseOfLearner,
+  firstLearner,
+  guestPrefix,
+  isGuest,
+  learnerId,
+  learnerOfNewTabs,
+  selectLearner,
+  storedLearnerIds,
+} from './identity.ts';
+import { type LearnerDatabase, type LearnerSchema, learnerStores, put, records } from './records.ts';
+import { isValidSetting } from './settings.ts';
+
+export interface Learner {
+  id: string;
+  /** '' if they have not given one. */
+  name: string;
+}
+
+const newId = () => randomHex(systemRandom, 12);
+const contentStores = learnerStores.filter((store) => store !== 'claims');
+
+/** Reads only `stores`. */
+export async function withLearner<T>(
+  id: string,
+  stores: readonly (keyof LearnerSchema)[],
+  work: (database: LearnerDatabase) => T | Promise<T>,
+): Promise<T> {
+  const database: LearnerDatabase = new Database(learnerStores);
+  await database.open(databaseOfLearner(id), stores);
+  try {
+    return await work(database);
+  } finally {
+    database.close();
+  }
+}
+
+async function isErased(database: LearnerDatabase): Promise<boolean> {
+  // One by one, because the first nearly always decides it.
+  for (const store of contentStores) {
+    await database.refresh([store]);
+    if (database.entries(store).length > 0) return false;
+  }
+  return true;
+}
+
+const clearing = (database: LearnerDatabase) =>
+  contentStores.flatMap((store) => database.entries(store).map(([key]) => put(store, key, undefined)));
+
+/** By name. Guests are not listed. */
+export async function listLearners(): Promise<Learner[]> {
+  const read = (id: string) =>
+    withLearner(id, [], async (database): Promise<Learner[]> => {
+      if (await isErased(database)) return [];
+      const name = database.get('settings', 'name');
+      return [{ id, name: isValidSetting('name', name) ? name : '' }];
+    });
+  const ids = (await storedLearnerIds()).filter((id) => !isGuest(id));
+  // One whose database cannot be read now must not hide the others.
+  const learners = await Promise.all(ids.map((id) => read(id).catch(() => [{ id, name: '' }])));
+  return learners.flat().sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** Returns the ID. Rejects if storage is full. */
+export async function addLearner(name: string, id = newId()): Promise<string> {
+  const create = () => withLearner(id, [], (database) => database.commit([put('settings', 'name', name)]));
+  await navigator.locks.request(databaseOfLearner(id), create).catch(rethrowNoSpace);
+  return id;
+}
+
+export const addGuest = (name: string): Promise<string> => addLearner(name, guestPrefix + newId());
+
+/** How many tabs show a learner. */
+async function countTabsOf(id: string): Promise<number> {
+  const { held = [] } = (await navigator.locks?.query()) ?? {};
+  return held.filter(({ name }) => name === databaseOfLearner(id)).length;
+}
+
+/** Erases this tab's learner. Load the page again afterwards. Rejects if another tab shows them. */
+export async function eraseLearner(): Promise<void> {
+  if ((await countTabsOf(learnerId)) > 1) throw new Error('your work is open in another tab: close that tab first');
+  const sandboxIds = records.entries('claims').map(([id]) => id);
+  // From here, whatever the page still writes stays in memory.
+  records.close();
+  for (const { halt } of running.values()) halt();
+  if (learnerId === firstLearner) await deleteOldLearner(sandboxIds);
+  await withLearner(learnerId, learnerStores, (database) => database.commit(clearing(database)));
+  if (!isGuest()) forgetLayout();
+  selectLearner('');
+  for (const key of Object.keys(sessionStorage)) if (key.includes('drydock-sandbox/')) sessionStorage.removeItem(key);
+}
+
+async function collect(id: string, database: LearnerDatabase): Promise<boolean> {
+  if (!isGuest(id) && !(await isErased(database))) return false;
+  await database.refresh();
+  await database.commit(clearing(database));
+  await collectLeftovers(database);
+  return database.entries('claims').length === 0;
+}
+
+/** Removes what is left of erased learners, and of guests who have no tab. */
+export async function collectLearners(): Promise<void> {
+  for (const id of await storedLearnerIds()) {
+    const name = databaseOfLearner(id);
+    await navigator.locks.request(name, { ifAvailable: true }, async (lock) => {
+      if (lock && (await withLearner(id, [], (database) => collect(id, database)))) await deleteDB(name);
+    });
+  }
+}
+
+/** For a tab that no stored choice leads to a learner. `ask` is called unless the only learner has no name. */
+export async function chooseLearner(ask: () => Promise<string>): Promise<{ learner: string; known: string[] }> {
+  // Maintenance tries again.
+  await collectLearners().catch(() => {});
+  const learners = await listLearners();
+  const known = learners.map(({ id }) => id);
+  const last = learnerOfNewTabs();
+  if (isGuest(last) && (await countTabsOf(last)) > 0) return { learner: last, known };
+  const mustAsk = learners.length > 1 || learners.some(({ name }) => name);
+  return { learner: mustAsk ? await ask() : (known[0] ?? firstLearner), known };
+}
