@@ -16,6 +16,9 @@ export const hasErrorName = (error: unknown, names: readonly string[]) =>
   error instanceof Error && names.includes(error.name);
 export const isConnectionClosedError = (error: unknown) => hasErrorName(error, closedConnectionErrors);
 
+/** Those that have not been closed. */
+export const connections = new Set<{ close(): void }>();
+
 export class Connection<Schema extends DBSchema> {
   /** False once it is known to be closed. */
   isOpen = true;
@@ -29,16 +32,19 @@ export class Connection<Schema extends DBSchema> {
       upgrade,
       blocking: (_current, _blocked, event) => {
         this.isOpen = false;
+        connections.delete(this);
         (event.target as IDBDatabase).close();
       },
       terminated: () => {
         this.isOpen = false;
+        connections.delete(this);
         for (const fail of this.#pending) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
         this.#pending.clear();
       },
     });
     // The error is reported to callers of `use`.
     this.#database.catch(() => {});
+    connections.add(this);
   }
 
   use<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
@@ -52,6 +58,7 @@ export class Connection<Schema extends DBSchema> {
   }
 
   close(): void {
+    connections.delete(this);
     this.isOpen = false;
     this.#database.then((database) => database.close()).catch(() => {});
   }

@@ -65,8 +65,10 @@ test('each learner has their own row and work, a guest leaves nothing, and erasi
   await test.step('Bob is asked, and starts with nothing of hers', async () => {
     page = await visit(context, link);
     await expect(button(page, 'I am Ada')).toBeVisible();
+    await page.reload();
+    await expect(button(page, 'I am Ada')).toBeVisible();
     expect(await seriousProblems(page)).toEqual([]);
-    await page.getByRole('textbox', { name: 'Your name' }).fill('ada');
+    await page.getByRole('textbox', { name: 'Your name' }).fill('ADA.');
     await button(page, 'Join').click();
     await expect(page.getByText('“Ada” is listed above')).toBeVisible();
     await page.getByRole('textbox', { name: 'Your name' }).fill('Bob');
@@ -100,11 +102,18 @@ test('each learner has their own row and work, a guest leaves nothing, and erasi
     await expect(page.getByRole('button', { name: /^I am/ })).toHaveText(['I am Bob']);
     expect((await databases(page)).filter((name) => /first|drydock\/drydock\//.test(name))).toEqual([]);
 
+    async function offerBackup(): Promise<void> {
+      await button(page, 'Menu').click();
+      await page.getByText('Restore a backup…').click();
+      await page.getByLabel('Backup to restore').setInputFiles(await download.path());
+    }
+    await button(page, 'I am Bob').click();
+    await offerBackup();
+    await expect(page.getByRole('radio', { name: /my own work/ })).toBeDisabled();
+    await page.getByRole('button', { name: /^change the learner/ }).click();
     await page.getByRole('textbox', { name: 'Your name' }).fill('Ada');
-    await button(page, 'Continue').click();
-    await button(page, 'Menu').click();
-    await page.getByText('Restore a backup…').click();
-    await page.getByLabel('Backup to restore').setInputFiles(await download.path());
+    await Promise.all([page.waitForEvent('load'), button(page, 'Continue').click()]);
+    await offerBackup();
     await page.getByRole('radio', { name: /my own work/ }).check();
     await button(page, 'Restore').click();
     await Promise.all([page.waitForEvent('load'), button(page, 'Done').click()]);

@@ -120,8 +120,11 @@ export function testStorage(openTab: () => Promise<BrowserTab>): void {
       await host?.stop();
     });
 
+    /** Replaces the page, because in WebKit one in the back/forward cache delays the deletion of its databases. */
     async function visit(hash = ''): Promise<void> {
-      await leavePage(tab, host.url);
+      const icon = `${host.url}icon.svg`;
+      await tab.evaluate((url) => void setTimeout(() => location.replace(url)), icon);
+      await eventually(async () => expect(await tab.evaluate(() => location.href)).toBe(icon));
       await tab.goto(host.url + hash);
     }
 
@@ -203,7 +206,7 @@ export function testStorage(openTab: () => Promise<BrowserTab>): void {
       await click(tab, 'Erase my data');
       await click(tab, 'Erase everything');
       await shows(tab, /Who are you\? I am Bob Someone else/);
-      expect((await learnersData()).sort()).toEqual(ofBob.sort());
+      await eventually(async () => expect((await learnersData()).sort()).toEqual(ofBob.sort()));
       await click(tab, 'I am Bob');
       await shows(tab, /Bob Not you\?/);
       expect(await readFile(tab, 'bob.txt')).toBe('mine\n');

@@ -31,6 +31,7 @@ import { currentSandbox, findSandbox, keepSandbox } from '../storage/sandboxes/l
 import { maintainStorage } from '../storage/sandboxes/maintenance.ts';
 import { readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
 import { mayUseLocalServer, needsHostApproval } from '../storage/sandboxes/trust.ts';
+import { usesPageCache } from '../storage/site/page-cache.ts';
 import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import type { DockerLink } from './docker-link.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
@@ -220,7 +221,10 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     },
     handOver: () => void storage.settled.then(() => new ScaledClock().after(0, handOver)),
   });
-  addEventListener('pagehide', endSharing, { signal });
+  // Workers in the back/forward cache would keep their disks. Such a page reloads if it is shown again.
+  addEventListener('pagehide', (event) => (usesPageCache(event) ? halt() : endSharing()), { signal });
+  // Also after the sandbox has been deleted, so that the next page can erase it.
+  addEventListener('pagehide', (event) => usesPageCache(event) && lock.release());
   document.addEventListener('visibilitychange', updateVisibility, { signal });
   updateVisibility();
   void maintainStorage();

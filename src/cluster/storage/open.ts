@@ -18,6 +18,7 @@ import { hasOldKeys, isOldDatabase, isOldKey, localKeys } from './legacy/detect.
 import { firstId, idPrefix } from './names.ts';
 import { listSandboxes, newSandboxId } from './sandboxes/list.ts';
 import { chooseSandbox } from './sandboxes/navigation.ts';
+import { leavePageCache } from './site/page-cache.ts';
 import { serverKeys, serverKeysName } from './site/server-keys.ts';
 
 export interface StorageHost {
@@ -45,6 +46,7 @@ async function findLearner(stored: string[], host: StorageHost): Promise<{ learn
 
 /** Rejects if the learner's database cannot be read. The records are then only in memory, and no cluster may start. */
 export async function openStorage(host: StorageHost): Promise<void> {
+  if ('onpagehide' in globalThis) leavePageCache();
   const databases = await databaseNames();
   const stored = learnerIdsIn(databases);
   // A site's first learner also gets the preferences that all sites shared.

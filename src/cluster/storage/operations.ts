@@ -10,7 +10,6 @@ export { learnerId, selectLearner } from './learner/identity.ts';
 export type { LearnerData } from './learner/learner-data.ts';
 export { addGuest, addLearner, eraseLearner, type Learner, listLearners } from './learner/learners.ts';
 export { collectPrograms, updateProgram, watchPrograms } from './learner/programs.ts';
-export { isSameName } from './learner/settings.ts';
 export { exportSandbox, flushRunning } from './sandbox-file/export.ts';
 export { addFileData, countNew, learnerDataOf } from './sandbox-file/file-data.ts';
 export { addSandbox, createSandbox, duplicateSandbox, importSandbox, writeContent } from './sandbox-file/import.ts';

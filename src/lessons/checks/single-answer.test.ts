@@ -7,6 +7,8 @@ test.each([
   ['HTTP 405 Method Not Allowed', '405', true],
   ['503: no healthy upstream', '503', true],
   ['not 404', '404', false],
+  ['it does not return 404', '404', false],
+  ["403, it doesn't give 404", '404', false],
   ['403 not 404', '404', false],
   ['404 Not Found or 403 Forbidden', '404', false],
   ['503 Not Ready', 'Ready', false],

@@ -9,7 +9,7 @@ const negation = /(?<![\w./-])(?:not|no|never|neither|nor|except|without|but|ins
 /** In "404 Not Found", it describes the status code and does not deny it. */
 const statusText = /(?<=\b\d{3}):? \(?(?:method )?not? [a-z]+/i;
 /** In "the pod does not tolerate the taint", it says something about its subject, and does not deny what follows. */
-const negatedVerb = /\b(?:(?:do|does|did|can|could)(?: ?not|n?['’]t)|ha(?:s|ve) no) (?!think|believe|know|be\b)/i;
+const negatedVerb = /\b(?:(?:do|does|did|can|could)(?: ?not|n?['’]t) (?=tolerate|match)|ha(?:s|ve) no )/i;
 const alternative = /\s(?:or|vs\.?|versus|\/|\|\|?)\s|\(or\s/i;
 /** A comma before fewer than three digits is a decimal comma. */
 const enumeration = /\sand\s|[;&]|(?<!\d),|,(?!\d\d?\b)/i;
@@ -43,8 +43,8 @@ export async function isSingleAnswer(answer: string, passes: (text: string) => P
   if (code.test(answer)) return true;
   const bareStatus = answer.replace(statusText, '');
   if (bareStatus !== answer && (await passes(bareStatus))) return isSingleAnswer(bareStatus, passes);
-  const [subject = '', predicate] = answer.split(negatedVerb);
-  if (predicate && subject.trim() && !(await passes(subject.trim())) && (await passes(predicate)))
+  const [subject = '', predicate, more] = answer.split(negatedVerb);
+  if (predicate && !more && subject.trim() && !(await passes(subject.trim())) && (await passes(predicate)))
     return (await isSingleAnswer(predicate, passes)) && !negation.test(subject);
   /** Undefined if no part is right. */
   async function judge(parts: string[]): Promise<{ right: string; wrong: string[] } | undefined> {

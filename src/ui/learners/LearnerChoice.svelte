@@ -1,7 +1,8 @@
 <!-- Asks who is at the computer: one of its learners, someone new or a guest. -->
 <script lang="ts">
+  import { isSameName } from '../../cluster/learner/names.ts';
   import { isGuest, learnerSettings } from '../../cluster/storage/index.ts';
-  import { isSameName, type Learner, learnerId, listLearners } from '../../cluster/storage/operations.ts';
+  import { type Learner, learnerId, listLearners } from '../../cluster/storage/operations.ts';
   import OperationStatus from '../sandboxes/OperationStatus.svelte';
   import { Operation } from '../sandboxes/operation.svelte.ts';
   import { learner } from '../state/learner.svelte.ts';
@@ -39,7 +40,7 @@
     event.preventDefault();
     void operation.run('Switching…', async () => {
       await listing;
-      const taken = [learner, ...others].find((each) => isSameName(each.name, name.trim()));
+      const taken = [learner, ...others].find((each) => each.name && isSameName(each.name, name.trim()));
       if (taken)
         throw new Error(`“${taken.name}” is listed above. If that is someone else, add an initial to your name`);
       if (!isOwnWork) return onchoose({ kind: 'new', name: name.trim() });

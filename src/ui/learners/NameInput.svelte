@@ -11,6 +11,7 @@
   required
   maxlength={maxNameLength}
   pattern=".*\S.*"
+  title="Your name"
   placeholder="Your name"
   aria-label="Your name"
   autocomplete="off"

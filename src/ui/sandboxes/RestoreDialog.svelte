@@ -20,6 +20,7 @@
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
+  import { learner } from '../state/learner.svelte.ts';
   import { countSandboxes } from './format.ts';
   import OperationStatus from './OperationStatus.svelte';
   import { Operation } from './operation.svelte.ts';
@@ -107,6 +108,11 @@
 
   const open = (id: string, hash = '') => operation.run('Opening…', () => leaveFor({ files }, id, hash));
 
+  function changeLearner() {
+    dialog.close();
+    dialogs.learner = 'choose';
+  }
+
   function focus(button: HTMLElement) {
     if (!operation.busy && !operation.error) button.focus({ preventScroll: true });
   }
@@ -155,7 +161,7 @@
     </p>
   {/if}
   {#if backup && !result}
-    {const { author, isSomeoneElses, isOtherCourse, foreignLessons, namesakes } = $derived(
+    {const { author, isSomeoneElses, isKnownAsOwn, isOtherCourse, foreignLessons, namesakes } = $derived(
       originOfBackup(backup, lessonsHere),
     )}
     {const date = $derived(new Date(backup.created).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' }))}
@@ -193,12 +199,26 @@
         {#each showsLessons ? ofLessons : [] as saved (saved.entry.id)}{@render row(saved)}{/each}
       {/if}
     </ul>
-    {#if isSomeoneElses}<p class="warning">The name in this backup is not the one that you use here.</p>{/if}
+    {#if isSomeoneElses}
+      <p class="warning">
+        This page has the work of <bdi translate="no">{learner.name}</bdi>, and the backup has another name. If the
+        backup is yours, first
+        <button type="button" class="text-link" disabled={operation.busy} onclick={changeLearner}>
+          change the learner or correct your name
+        </button>.
+      </p>
+    {/if}
     <fieldset disabled={operation.busy}>
       <legend>Whose backup is this?</legend>
       <label class="hstack option">
-        <input type="radio" name="owner" value={true} bind:group={isOwn} />This is my own work. Add its progress, exam
-        results, programs, dotfiles, preferences and class details to mine.
+        <input
+          type="radio"
+          name="owner"
+          value={true}
+          disabled={isSomeoneElses && !isKnownAsOwn}
+          bind:group={isOwn}
+        />This is my own work. Add its progress, exam results, programs, dotfiles, preferences and class details to
+        mine.
       </label>
       <label class="hstack option">
         <input type="radio" name="owner" value={false} bind:group={isOwn} />It is someone else's. Leave those out, and

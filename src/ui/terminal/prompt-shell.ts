@@ -7,7 +7,7 @@ import type { ShellModule } from '../state/kubectl.ts';
 import type { Prompt } from './line-editor.ts';
 import { withRestartHint } from './restart-hint.ts';
 import { grey } from './sessions.ts';
-import { clearHistory, typedAliases } from './shell-profile.ts';
+import { clearHistory, onHistoryCleared, typedAliases } from './shell-profile.ts';
 import { withSpaceHint } from './space-hint.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection' | 'files'>;
@@ -17,6 +17,7 @@ const blue = (text: string) => `\x1b[38;5;75m${text}\x1b[0m`;
 export class PromptShell {
   readonly #page: Dependencies;
   readonly #history: string[];
+  readonly close: () => void;
   readonly #node: string | undefined;
   #loading: Promise<ShellModule> | undefined;
   #shell: ShellModule['shell'] | undefined;
@@ -26,6 +27,7 @@ export class PromptShell {
   constructor(page: Dependencies, history: string[], node?: string) {
     this.#page = page;
     this.#history = history;
+    this.close = onHistoryCleared(() => history.splice(0));
     this.#node = node;
     this.#location = { host: node ?? currentSandbox.loginNode, folder: '~' };
   }

@@ -145,6 +145,7 @@ export function kubectlSession(page: Dependencies, screen: Screen, node?: string
     resize: (columns, rows) => running?.resize(columns, rows),
     close: () => {
       unsubscribe();
+      shell.close();
       running?.stop();
     },
     busy: () => running !== undefined || reader.isIncomplete,

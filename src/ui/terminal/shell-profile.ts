@@ -57,6 +57,10 @@ export function clearHistory(): void {
   for (const { id } of listSandboxes()) removeStored(sandboxHistoryKey, id);
 }
 
+/** Calls back when any terminal has deleted the history that this sandbox shares. */
+export const onHistoryCleared = (callback: () => void): (() => void) =>
+  learnerSettings.watch('shell-history', () => !isIsolatedSandbox() && learnerHistory().length === 0 && callback());
+
 const loadAliases = () =>
   new Map(Object.entries(isIsolatedSandbox() ? {} : (learnerSettings.get('shell-aliases') ?? {})));
 

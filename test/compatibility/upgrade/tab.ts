@@ -55,7 +55,9 @@ export async function click(page: Page, label: string): Promise<void> {
       ':is(button, [role=menuitem], label:has([type=radio])):not(:disabled, [aria-disabled=true])',
       (all, text) => {
         const found = all.find(
-          (each) => each.checkVisibility() && (each.ariaLabel ?? each.textContent)?.trim().startsWith(text),
+          (each) =>
+            each.checkVisibility() &&
+            (each.ariaLabel ?? each.textContent)?.replace(/\s+/g, ' ').trim().startsWith(text),
         );
         // After this call has returned, because the click may navigate.
         if (found instanceof HTMLElement) setTimeout(() => found.click());

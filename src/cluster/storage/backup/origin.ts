@@ -1,7 +1,8 @@
 // Tells whose backup it is, and from which course.
 
 import { ownIdPrefix, siteKey } from '../../browser/site.ts';
-import { isSameName, learnerSettings } from '../learner/settings.ts';
+import { isSameName } from '../../learner/names.ts';
+import { learnerSettings } from '../learner/settings.ts';
 import { listSandboxes } from '../sandboxes/list.ts';
 import { isForeign } from '../sandboxes/trust.ts';
 import type { Backup } from './file.ts';

@@ -46,8 +46,6 @@ export function holdLearner(id: string, known: readonly string[]): Promise<void>
   learnerId = id;
   hasOtherLearners = known.some((each) => each !== id && !isGuest(each));
   attempt(() => sessionStorage.setItem(pointerKey, id));
-  // A page that comes back from the back/forward cache may be that of a learner who has since left or been erased.
-  globalThis.addEventListener?.('pageshow', (event) => 'persisted' in event && event.persisted && location.reload());
   return new Promise((onHeld) => {
     const hold = () =>
       new Promise((release) => {

@@ -4,7 +4,9 @@
 // of another learner then erases the claimed sandboxes, and the database.
 
 import { deleteDB } from 'idb';
+import { sleep } from '../../../env/clock.ts';
 import { randomHex } from '../../../env/random.ts';
+import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { Database } from '../database.ts';
 import { deleteOldLearner } from '../legacy/remains.ts';
@@ -30,6 +32,12 @@ export interface Learner {
   /** '' if they have not given one. */
   name: string;
 }
+
+/** In real ms. */
+const collectionTimeout = 10_000;
+
+/** The learners whose database this page is deleting. Opening one would wait for as long as the deletion is blocked. */
+const deleting = new Set<string>();
 
 const newId = () => randomHex(systemRandom, 12);
 const contentStores = learnerStores.filter((store) => store !== 'claims');
@@ -69,7 +77,7 @@ export async function listLearners(): Promise<Learner[]> {
       const name = database.get('settings', 'name');
       return [{ id, name: isValidSetting('name', name) ? name : '' }];
     });
-  const ids = (await storedLearnerIds()).filter((id) => !isGuest(id));
+  const ids = (await storedLearnerIds()).filter((id) => !isGuest(id) && !deleting.has(id));
   // One whose database cannot be read now must not hide the others.
   const learners = await Promise.all(ids.map((id) => read(id).catch(() => [{ id, name: '' }])));
   return learners.flat().sort((a, b) => a.name.localeCompare(b.name));
@@ -117,19 +125,23 @@ export async function collectLearners(): Promise<void> {
   for (const id of await storedLearnerIds()) {
     const name = databaseOfLearner(id);
     await navigator.locks.request(name, { ifAvailable: true }, async (lock) => {
-      if (lock && (await withLearner(id, [], (database) => collect(id, database)))) await deleteDB(name);
+      if (!lock || !(await withLearner(id, [], (database) => collect(id, database)))) return;
+      deleting.add(id);
+      await deleteDB(name).finally(() => deleting.delete(id));
     });
   }
 }
 
 /** For a tab that no stored choice leads to a learner. `ask` is called unless the only learner has no name. */
 export async function chooseLearner(ask: () => Promise<string>): Promise<{ learner: string; known: string[] }> {
-  // Maintenance tries again.
-  await collectLearners().catch(() => {});
   const learners = await listLearners();
+  const clock = new ScaledClock();
+  // A deletion that another page blocks goes on in the background, and maintenance repeats one that fails.
+  await Promise.race([collectLearners().catch(() => {}), sleep(clock, collectionTimeout)]).finally(() => clock.close());
   const known = learners.map(({ id }) => id);
   const last = learnerOfNewTabs();
   if (isGuest(last) && (await countTabsOf(last)) > 0) return { learner: last, known };
   const mustAsk = learners.length > 1 || learners.some(({ name }) => name);
-  return { learner: mustAsk ? await ask() : (known[0] ?? firstLearner), known };
+  const unusedId = (await storedLearnerIds()).includes(firstLearner) ? newId() : firstLearner;
+  return { learner: mustAsk ? await ask() : (known[0] ?? unusedId), known };
 }

@@ -63,8 +63,6 @@ export const localSettings: readonly SettingName[] = ['home-sandbox', 'earlier-s
 export const isValidSetting = <Name extends SettingName>(name: Name, value: unknown): value is Value<Name> =>
   types[name](value);
 
-export const isSameName = (a: string, b: string): boolean => a.localeCompare(b, 'en', { sensitivity: 'base' }) === 0;
-
 export const learnerSettings = {
   get<Name extends SettingName>(name: Name): Value<Name> | undefined {
     const value = records.get('settings', name);

@@ -23,7 +23,6 @@
     const readInvitation = () => {
       const invited = /^#class=([a-z0-9]+)$/i.exec(location.hash)?.[1]?.toLowerCase();
       if (!invited) return;
-      history.replaceState(null, '', location.pathname + location.search);
       code = invited;
       const hasAgreed = attempt(() => sessionStorage.getItem(joiningKey)) === `${code} ${learner.name}`;
       attempt(() => sessionStorage.removeItem(joiningKey));
@@ -35,9 +34,15 @@
     return () => removeEventListener('hashchange', readInvitation);
   });
 
+  /** The link stays in the URL until it is answered, so that a reload asks again. */
+  function close() {
+    code = '';
+    if (location.hash.startsWith('#class=')) history.replaceState(null, '', location.pathname + location.search);
+  }
+
   function join() {
     link.join(code);
-    code = '';
+    close();
     session.showOverview();
   }
 
@@ -48,7 +53,7 @@
 </script>
 
 {#if code}
-  <Dialog title="Join the class?" width={500} onclose={() => (code = '')}>
+  <Dialog title="Join the class?" width={500} onclose={close}>
     <p>
       Your teacher’s computer will store your name, a random ID, which tasks you passed, how long you took, where you
       used Show me, and how you answered the questions. No other data is sent, and other students cannot see your

@@ -18,7 +18,7 @@
 
   function reset() {
     const effect = view.assignment ? 'from the starter code' : 'in a new cluster';
-    const question = `Reset this lesson? It starts again ${effect}, without your progress. You can bring this attempt back from step 1.`;
+    const question = `Reset this lesson? It starts again ${effect}. The tasks that you passed still count, and you can bring this attempt back from step 1.`;
     if (confirm(question)) void session.reset();
   }
 </script>

@@ -62,7 +62,9 @@
     {#each showsAll ? attempts : attempts.slice(0, 1) as { sandbox, progress }, index (sandbox.id)}
       {const passed = $derived(tasks > 0 ? `${progress.passed.length} of ${tasks} tasks, ` : '')}
       <li>
-        {index === 0 ? 'Last' : 'Earlier'} attempt: {passed}{opened(sandbox)}.
+        {index === 0 ? 'Last' : 'Earlier'} attempt{#if !isLessonSandbox(sandbox)}, in “<bdi translate="no">
+            {sandbox.title}
+          </bdi>”{/if}: {passed}{opened(sandbox)}.
         {@render bringBack(sandbox)}
         {#if !showsAll && attempts.length > 1}
           ·

@@ -40,7 +40,8 @@ export function lessonHash(id: string, step?: string): string {
 }
 
 export function setHash(hash: string, newEntry = false): void {
-  if (location.hash === hash) return;
+  // A class link stays until it is answered.
+  if (location.hash === hash || (!newEntry && location.hash.startsWith('#class='))) return;
   const url = hash || location.pathname + location.search;
   if (newEntry) history.pushState(null, '', url);
   else history.replaceState(null, '', url);

@@ -1,6 +1,5 @@
 // Finds a lesson and its sandbox, for the session and for a URL that names a lesson when the page loads.
 
-import { isLessonSandbox } from '../../../cluster/sandbox/kinds.ts';
 import { currentSandbox, unsaved } from '../../../cluster/storage/index.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import { type FormerWork, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';
@@ -22,7 +21,7 @@ export interface LocatedLesson {
   formerWork: FormerWork | undefined;
   /** Before a sandbox is created, the learner must see what it would run, or choose the former one. */
   needsOffer: boolean;
-  /** The current sandbox was created for an attempt at the lesson that has been replaced. */
+  /** The current sandbox holds an attempt at the lesson that has been replaced. */
   isEarlierAttempt: boolean;
 }
 
@@ -41,7 +40,8 @@ export async function locateLesson(
   const lesson = { ...summary, source: record?.source };
   const formerWork = await findFormerWork(lesson, plan);
   const needsOffer = Boolean(plan.scenario || plan.config?.imageMap || formerWork?.canContinue);
-  const isEarlierAttempt = isLessonSandbox(currentSandbox) && recordIn(currentSandbox.id, lesson).isReplaced;
+  const isEarlierAttempt =
+    Boolean(currentSandbox.owner || currentSandbox.fromLesson) && recordIn(currentSandbox.id, lesson).isReplaced;
   return { lesson, plan, place: placeLesson(lesson, plan), formerWork, needsOffer, isEarlierAttempt };
 }
 
