@@ -10,9 +10,10 @@ import { storeLessons } from './learner-database.ts';
 import { launchOn } from './orca/browser.ts';
 import { type Desktop, startDesktop } from './orca/desktop.ts';
 import { Listener } from './orca/listener.ts';
+import { isReleaseTier } from './tier.ts';
 
 test.describe.configure({ timeout: 600_000 });
-test.skip(!hasOrca, 'Orca, Xvfb, D-Bus, Openbox or xdotool is not installed');
+test.skip(isReleaseTier && !hasOrca, 'Orca, Xvfb, D-Bus, Openbox or xdotool is not installed');
 
 let directory: string | undefined;
 let desktop: Desktop | undefined;
