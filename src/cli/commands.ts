@@ -15,6 +15,8 @@ export interface Command extends CommandNode {
   commands?: Command[];
   /** The least and the most operands. Default: none. */
   arity?: [min: number, max: number];
+  /** The operands are another program's command line, and follow `--`. */
+  runsCommand?: boolean;
   /** Printed below the flags in the help. */
   notes?: string[];
   /** Default: 1. */
@@ -172,6 +174,8 @@ const commands: Command[] = [
   {
     use: 'serve',
     short: 'Run a cluster without a browser, for kubectl and other clients',
+    examples: ['drydock serve --hollow-nodes=3 --kubeconfig-out=kubeconfig', 'drydock serve -- go test ./...'],
+    runsCommand: true,
     flags: [
       int('secure-port', 'HTTPS port. 0 picks a free one', { default: '6443' }),
       text('bind-address', 'Address to listen on', { default: '127.0.0.1' }),
@@ -198,7 +202,11 @@ const commands: Command[] = [
       text('scheduler-config', "KubeSchedulerConfiguration, like kube-scheduler's --config"),
       bool('no-controllers', 'Run only etcd and the API server'),
     ],
-    notes: [recoverNote],
+    notes: [
+      'With -- COMMAND, it runs the command with KUBECONFIG set, stops the cluster, and exits with the code of the command.',
+      'The defaults are then a free port and 2 hollow nodes.',
+      recoverNote,
+    ],
     run: async (call) => (await import('./serve.ts')).serve(call),
   },
   {

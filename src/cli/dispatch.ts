@@ -10,17 +10,25 @@ import { type Command, drydock } from './commands.ts';
 /** Sets the call's flags, and returns its operands. Throws CliError. */
 function parse(call: ReturnType<typeof findCall<Command>>): string[] {
   const { command, flags, path } = call;
-  const { args } = call.parse(undefined, (message) => new CliError(message));
+  const { args, dashAt } = call.parse(undefined, (message) => new CliError(message));
   if (command.commands && args.length > 0) throw new CliError(`unknown command "${args[0]}" for "${path}"`);
   if (flags.bool('help')) return args;
   // Otherwise `--course $UNSET --offline` would drop --offline.
   const [name] = flags.given.find(([, value]) => value.startsWith('--')) ?? [];
   if (name) throw new CliError(`flag needs an argument: --${name}`);
+  if (command.runsCommand) return commandAfterDash(args, dashAt);
   const [min, max] = command.arity ?? [0, 0];
   if (args.length > max) throw new CliError(`unexpected argument "${args[max]}": expected drydock ${command.use}`);
   if (args.length < min) throw new CliError(`missing argument: expected drydock ${command.use}`);
   // An unset variable in a script must not select the current folder.
   if (args.includes('')) throw new CliError('an argument is empty');
+  return args;
+}
+
+function commandAfterDash(args: string[], dashAt: number): string[] {
+  if (dashAt !== 0 && args.length > 0) throw new CliError(`unexpected argument "${args[0]}": a command must follow --`);
+  // With an unset variable, a script would otherwise serve forever.
+  if (dashAt === 0 && !args[0]) throw new CliError('missing command after --');
   return args;
 }
 

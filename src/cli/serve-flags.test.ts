@@ -46,9 +46,19 @@ test.each([
   [['--docker=/a.sock', '--publish=8080:80'], '--publish requires --nodes'],
   [['--allow-host-access'], '--allow-host-access requires --docker or --nodes'],
   [['--dry-run'], '--dry-run requires --docker or --nodes'],
-  [['extra'], 'unexpected argument "extra"'],
+  [['extra'], 'unexpected argument "extra": a command must follow --'],
+  [['npm', '--', 'test'], 'unexpected argument "npm": a command must follow --'],
+  [['--'], 'missing command after --'],
+  [['--', ''], 'missing command after --'],
 ])('%j is refused', (args, message) => {
   expect(() => read(args)).toThrow(message);
+});
+
+test('with a command, the defaults are a free port and two hollow nodes', () => {
+  const readWithCommand = (...args: string[]) => readServeOptions(parseFlags(['serve', ...args, '--', 'make']), true);
+  expect(readWithCommand()).toMatchObject({ port: 0, hollowNodes: 2 });
+  expect(readWithCommand('--secure-port=6443', '--hollow-nodes=0')).toMatchObject({ port: 6443, hollowNodes: 0 });
+  expect(readWithCommand('--nodes=1').hollowNodes).toBe(0);
 });
 
 test('etcd URLs may have a trailing slash', () => {

@@ -8,8 +8,10 @@ import { unknownProgramPolicies } from '../cri/hollow/unknown-programs.ts';
 import { oneOf, optional, portFlag, wholeNumber } from './flags.ts';
 import { readServeDockerFlags } from './serve-docker-flags.ts';
 
-/** Throws an Error that explains what is wrong with the flags. */
-export function readServeOptions(flags: Flags): ServeOptions {
+const hollowNodesForCommand = 2;
+
+/** Throws an Error that explains what is wrong with the flags. `hasCommand` selects the defaults of `-- COMMAND`. */
+export function readServeOptions(flags: Flags, hasCommand = false): ServeOptions {
   const controllers = !flags.bool('no-controllers');
   if (flags.bool('recover') && !flags.string('data-dir')) throw new Error('--recover requires --data-dir');
   const compactionInterval = flags.duration('etcd-compaction-interval');
@@ -20,7 +22,8 @@ export function readServeOptions(flags: Flags): ServeOptions {
     .filter(Boolean)
     .map((name) => findAddon(name).name);
   if (addons.length > 0 && !controllers) throw new Error('--addons cannot be used with --no-controllers');
-  const defaultHollowNodes = addons.length > 0 && !docker?.nodes ? 1 : 0;
+  const nodesForAddons = addons.length > 0 && !docker?.nodes ? 1 : 0;
+  const defaultHollowNodes = hasCommand && !docker ? hollowNodesForCommand : nodesForAddons;
   const hollowNodes = flags.changed('hollow-nodes')
     ? wholeNumber(flags, 'hollow-nodes', 0, maxNodes)
     : defaultHollowNodes;
@@ -31,7 +34,7 @@ export function readServeOptions(flags: Flags): ServeOptions {
   const admissionConfigFile = flags.string('admission-control-config-file');
   const schedulerConfigFile = flags.string('scheduler-config');
   return {
-    port: portFlag(flags, 'secure-port'),
+    port: hasCommand && !flags.changed('secure-port') ? 0 : portFlag(flags, 'secure-port'),
     bindAddress: flags.string('bind-address'),
     kubeconfigOut: optional(flags, 'kubeconfig-out'),
     tokenAuthFile: optional(flags, 'token-auth-file'),

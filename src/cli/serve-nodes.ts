@@ -1,4 +1,4 @@
-// Waits for the Docker nodes of `drydock serve --nodes`.
+// Waits until the cluster of `drydock serve` can run pods.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '../api/generated/types.ts';
@@ -26,4 +26,16 @@ export async function waitForNodes(cluster: Headless, startedAt: number, signal:
         );
       await sleep(pollMs);
     }
+}
+
+/** Pods are refused until it exists. Resolves early if `signal` is aborted. */
+export async function waitForServiceAccount(cluster: Headless, signal: AbortSignal): Promise<void> {
+  const deadline = monotonic(cluster.clock) + timeoutMs;
+  while (!signal.aborted) {
+    const response = await cluster.fetch('/api/v1/namespaces/default/serviceaccounts/default');
+    await response.body?.cancel();
+    if (response.ok) return;
+    if (monotonic(cluster.clock) > deadline) throw new Error('the default ServiceAccount was not created');
+    await sleep(pollMs);
+  }
 }

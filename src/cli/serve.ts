@@ -18,14 +18,17 @@ import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { Call } from './commands.ts';
 import { quotePath } from './quote.ts';
+import { exitCodeFor, runCommand } from './serve-command.ts';
 import { readServeOptions } from './serve-flags.ts';
-import { waitForNodes } from './serve-nodes.ts';
+import { waitForNodes, waitForServiceAccount } from './serve-nodes.ts';
 
 const print = (line: string) => void process.stdout.write(`${line}\n`);
+const printError = (line: string) => void process.stderr.write(`${line}\n`);
 
-/** Runs until a signal arrives, and then exits. Rejects if the cluster cannot start or stop. */
-export async function serve({ flags }: Call): Promise<void> {
-  const options = readServeOptions(flags);
+/** Runs until a signal arrives or the command ends, and then exits. Rejects if the cluster cannot start or stop. */
+export async function serve({ flags, args: command }: Call): Promise<void> {
+  const hasCommand = command.length > 0;
+  const options = readServeOptions(flags, hasCommand);
   const { docker } = options;
   if (docker?.sockets.length === 0) docker.sockets.push((await import('../bridge/docker/engine/find.ts')).findEngine());
   if (docker && options.dryRun) {
@@ -36,31 +39,44 @@ export async function serve({ flags }: Call): Promise<void> {
   // A start that creates nothing on an engine needs no cleanup, so a signal may end it at once.
   const duringStart = docker && interruption(true);
   const startedAt = wallNow();
-  const cluster = await startHeadless(options, print);
-  const { interrupt, interrupted } = duringStart ?? interruption(false);
+  const cluster = await startHeadless(options, hasCommand ? printError : print);
+  const { interrupt, interrupted } = duringStart ?? interruption(hasCommand);
   let temporaryFile: string | undefined;
+  let exitCode = 0;
   try {
-    if (docker?.nodes) await waitForNodes(cluster, startedAt, interrupt);
+    if (docker?.nodes || hasCommand) await waitForNodes(cluster, startedAt, interrupt);
+    if (hasCommand && options.controllers) await waitForServiceAccount(cluster, interrupt);
     if (docker?.nodes && options.controllers) {
       const warning = await waitForDefaultObjects(cluster, realClock, interrupt);
-      if (warning) process.stderr.write(`${warning}\n`);
+      if (warning) printError(warning);
     }
-    if (Array.isArray(options.addons)) await Promise.race([reportAddons(cluster, options.addons), interrupted]);
-    if (!interrupt.aborted) temporaryFile = printAccess(cluster, options);
-    await interrupted;
-    if (docker?.nodes) print(farewell(options));
+    if (Array.isArray(options.addons)) {
+      const addons = reportAddons(cluster, options.addons);
+      // Without a command, the cluster keeps running after a failure, so that the cause can be fixed.
+      const reported = hasCommand ? addons : addons.catch((error) => printError(`error: ${messageOf(error)}`));
+      await Promise.race([reported, interrupted]);
+    }
+    if (!hasCommand) {
+      if (!interrupt.aborted) temporaryFile = printAccess(cluster, options);
+      await interrupted;
+      if (docker?.nodes) print(farewell(options));
+    } else if (interrupt.aborted) exitCode = exitCodeFor(interrupt.reason);
+    else exitCode = await runCommand(command, cluster.kubeconfig, options.kubeconfigOut);
   } finally {
     if (temporaryFile) rmSync(temporaryFile, { force: true });
     await cluster.stop();
   }
-  process.exit(0);
+  process.exit(exitCode);
 }
 
-/** Aborted by the first signal. Later ones are ignored, because npm forwards the terminal's Ctrl-C a second time. */
+/**
+ * Aborted by the first signal, with its name. Later ones are ignored, because npm forwards the terminal's Ctrl-C a
+ * second time.
+ */
 function interruption(mustCleanUp: boolean): { interrupt: AbortSignal; interrupted: Promise<unknown> } {
   const controller = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT', ...(mustCleanUp ? ['SIGHUP'] : [])])
-    process.on(signal, () => controller.abort());
+    process.on(signal, () => controller.abort(signal));
   // The terminal or the pipe may be gone by the time of the cleanup.
   if (mustCleanUp) for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   return { interrupt: controller.signal, interrupted: once(controller.signal, 'abort') };
@@ -88,7 +104,7 @@ const farewell = ({ dataDir, docker }: ServeOptions) =>
 
 const addonPollMs = 250;
 
-/** Waits for the add-ons. After a failure the cluster keeps running, so that the cause can be fixed. */
+/** Waits for the add-ons, and prints their progress. */
 function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
   return waitForAddons(
     addonClient((path, init) => cluster.fetch(path, init)),
@@ -99,8 +115,8 @@ function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
       sleep: () => sleep(addonPollMs),
       timeoutMs: 120_000,
       onProgress({ addon, message }) {
-        if (message) process.stderr.write(`${addon.name}: ${message}\n`);
+        if (message) printError(`${addon.name}: ${message}`);
       },
     },
-  ).catch((error) => process.stderr.write(`error: ${messageOf(error)}\n`));
+  );
 }
