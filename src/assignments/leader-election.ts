@@ -49,7 +49,7 @@ async function scenario(world: ScenarioRun): Promise<void> {
   });
   const skews = drawSkews(world);
   replicas.library = (replica) => {
-    simulation.skew(replica.name, skews.get(replica.name) ?? 0);
+    simulation.setFaults(replica.name, { skew: skews.get(replica.name) ?? 0 });
     return { identity: () => replica.name, store: { write: (token: unknown) => election.write(replica, token) } };
   };
   group.runOnly(...names);

@@ -2,7 +2,8 @@
 //
 // Invariant: messages stay in order, even when the delay changes.
 
-import type { Cancel } from './clock.ts';
+import { monotonic } from '../lib/async/date-steps.ts';
+import type { Cancel, Clock } from './clock.ts';
 import { dilatedClock } from './dilation/clock.ts';
 
 interface Held {
@@ -11,11 +12,17 @@ interface Held {
 }
 
 export class MessageDelay {
+  readonly #clock: Clock;
   #delay = 0;
   #held: Held[] = [];
   #cancel: Cancel | undefined;
 
-  /** In dilated ms. Infinity blocks all messages. */
+  /** `clock` must keep running while the cluster is paused. */
+  constructor(clock: Clock = dilatedClock) {
+    this.#clock = clock;
+  }
+
+  /** In ms. Infinity blocks all messages. */
   set(delay: number): void {
     this.#delay = delay;
     this.#release();
@@ -25,7 +32,7 @@ export class MessageDelay {
   through(pass: () => void): void {
     if (this.#delay === 0 && this.#held.length === 0) pass();
     else {
-      this.#held.push({ at: dilatedClock.now(), pass });
+      this.#held.push({ at: monotonic(this.#clock), pass });
       if (this.#held.length === 1) this.#release();
     }
   }
@@ -34,9 +41,9 @@ export class MessageDelay {
     this.#cancel?.();
     const msUntilNext = () => {
       const oldest = this.#held[0];
-      return oldest ? oldest.at + this.#delay - dilatedClock.now() : Number.POSITIVE_INFINITY;
+      return oldest ? oldest.at + this.#delay - monotonic(this.#clock) : Number.POSITIVE_INFINITY;
     };
     while (msUntilNext() <= 0) this.#held.shift()?.pass();
-    if (Number.isFinite(msUntilNext())) this.#cancel = dilatedClock.after(msUntilNext(), () => this.#release());
+    if (Number.isFinite(msUntilNext())) this.#cancel = this.#clock.after(msUntilNext(), () => this.#release());
   }
 }

@@ -16,6 +16,9 @@ export interface ProcessFaults {
   diskFull?: boolean;
 }
 
+/** How long a process's messages are held, in ms. */
+export const delayOf = ({ frozen, delay = 0 }: ProcessFaults): number => (frozen ? Number.POSITIVE_INFINITY : delay);
+
 /** Makes a process's clock follow the cluster's setting, frozen or skewed as its faults require. */
 export function setFaultyClock(clock: ScaledClock, setting: ClockSetting, { frozen, skew = 0 }: ProcessFaults): void {
   if (frozen) clock.set({ ...setting, cluster: monotonic(clock), rate: 0 });

@@ -98,8 +98,8 @@ describe('leader election', () => {
       const leading = new Set<string>();
       const log: string[] = [];
       for (const name of ['a', 'b', 'c']) candidate(cluster, name, leading, log);
-      simulation.skew('b', 7_000_000);
-      simulation.skew('c', -3_600_000);
+      simulation.setFaults('a', { skew: 3_600_000 });
+      simulation.setFaults('b', { skew: 10_600_000 });
       let overlaps = 0;
       for (let round = 0; round < 4; round++) {
         const down = simulation.isAlive('kube-apiserver') && round > 0;

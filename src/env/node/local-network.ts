@@ -9,9 +9,12 @@ import { acceptValues, offerValues } from '../../lib/http/json-lines.ts';
 import { newResponse } from '../../lib/http/new-response.ts';
 import { StreamedRequest } from '../../lib/http/streamed-request.ts';
 import { memoize } from '../../lib/memoize.ts';
+import type { Clock } from '../clock.ts';
+import { dilatedClock } from '../dilation/clock.ts';
 import { MessageDelay } from '../message-delay.ts';
 import { addressOf, type Channel, type Closable, type Handler, type Network, PeerDownError } from '../network.ts';
-import type { ProcessFaults } from '../process-faults.ts';
+import { delayOf, type ProcessFaults } from '../process-faults.ts';
+import type { Random } from '../random.ts';
 import { systemRandom } from '../system-random.ts';
 
 /** One run of a process. A restarted process is a new peer with the same name. */
@@ -31,6 +34,14 @@ export class LocalNetwork {
   readonly #channels = new Map<string, Channel>();
   readonly #peers = new Map<string, Peer>();
   readonly #cuts = new Set<string>();
+  readonly #clock: Clock;
+  readonly #random: Random;
+
+  /** `clock` times injected delays, and must keep running while the cluster is paused. `random` decides losses. */
+  constructor(clock: Clock = dilatedClock, random: Random = systemRandom) {
+    this.#clock = clock;
+    this.#random = random;
+  }
 
   /** The network as one process sees it, until that process is taken down. */
   for(name: string): Network {
@@ -64,12 +75,13 @@ export class LocalNetwork {
       if (this.#peers.get(b)?.exchanges.has(abort)) abort(new TypeError(`${a} is cut off from ${b}`));
   }
 
-  setFaults(name: string, { frozen, delay = 0, loss = 0 }: ProcessFaults): void {
+  setFaults(name: string, faults: ProcessFaults): void {
     const peer = this.#peers.get(name);
     if (!peer) return;
-    peer.loss = loss;
-    if (frozen || delay) peer.delay ??= new MessageDelay();
-    peer.delay?.set(frozen ? Number.POSITIVE_INFINITY : delay);
+    peer.loss = faults.loss ?? 0;
+    const delay = delayOf(faults);
+    if (delay > 0) peer.delay ??= new MessageDelay(this.#clock);
+    peer.delay?.set(delay);
   }
 
   #serve(peer: Peer, host: string, handler: Handler): Closable {
@@ -140,6 +152,7 @@ export class LocalNetwork {
   #channel(from: Peer, name: string): Channel {
     const key = `${from.name}|${name}`;
     if (!from.down && this.#channels.has(key)) throw new Error(`${from.name} has channel ${name} open already`);
+    const drops = ({ loss }: Peer) => loss > 0 && this.#random.next() < loss;
     const channel: Channel = {
       onmessage: undefined,
       send: (target, message) => {
@@ -172,8 +185,6 @@ function register<Key, Value>(peer: Peer, table: Map<Key, Value>, key: Key, valu
   peer.listeners.add(listener);
   return listener;
 }
-
-const drops = ({ loss }: Peer) => loss > 0 && systemRandom.next() < loss;
 
 /** Resolves when a message sent now arrives. Undefined if neither end delays messages. */
 function transit(from: Peer, to: Peer): Promise<void> | undefined {

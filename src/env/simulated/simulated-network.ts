@@ -1,5 +1,5 @@
-// The simulated network: HTTP links with latency, channels that may lose, duplicate or reorder messages, and
-// partitions.
+// The simulated network: HTTP links with latency, channels that may lose, duplicate or reorder messages, partitions,
+// and the delay and loss of single processes.
 //
 // A partition stalls an HTTP link, as in TCP: data arrives once it heals, unless it outlasts `resetAfter`, which closes
 // both ends. Channel messages sent across a partition are lost.
@@ -8,15 +8,12 @@ import { sleep } from '../../lib/async/clock.ts';
 import { connectionError } from '../../lib/http/fetch-errors.ts';
 import { HttpClientLink, HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
 import type { Link, LinkMessage } from '../../lib/http/link.ts';
-import type { Cancel } from '../clock.ts';
+import type { Clock } from '../clock.ts';
+import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
 import { addressOf } from '../network.ts';
+import { delayOf, type ProcessFaults } from '../process-faults.ts';
 import type { Random } from '../random.ts';
-
-interface Time {
-  now(): number;
-  after(milliseconds: number, callback: () => void): Cancel;
-}
 
 interface Host {
   name: string;
@@ -25,6 +22,9 @@ interface Host {
   channels: Map<string, SimulatedChannel>;
   links: Set<SimulatedLink>;
   clients: Map<string, HttpClientLink>;
+  /** Holds what it sends and what it receives. */
+  delay: MessageDelay;
+  loss: number;
 }
 
 /** A stalled connection is reset after this many ms. */
@@ -33,7 +33,7 @@ const resetAfter = 15_000;
 const reorderDelayFactor = 5;
 
 export class SimulatedNetwork {
-  readonly #time: Time;
+  readonly #time: Clock;
   readonly #random: Random;
   readonly #latency: { min: number; max: number };
   readonly #hosts = new Map<string, Host>();
@@ -42,7 +42,7 @@ export class SimulatedNetwork {
   faults: { loss?: number; duplicate?: number; reorder?: number };
 
   constructor(
-    time: Time,
+    time: Clock,
     random: Random,
     latency: { min: number; max: number },
     faults: { loss?: number; duplicate?: number; reorder?: number },
@@ -62,6 +62,8 @@ export class SimulatedNetwork {
       channels: new Map(),
       links: new Set(),
       clients: new Map(),
+      delay: new MessageDelay(this.#time),
+      loss: 0,
     };
     this.#hosts.set(name, host);
     return {
@@ -82,6 +84,13 @@ export class SimulatedNetwork {
     host.alive = false;
     this.#hosts.delete(name);
     for (const link of [...host.links]) link.abort();
+  }
+
+  setFaults(name: string, faults: ProcessFaults): void {
+    const host = this.#hosts.get(name);
+    if (!host) return;
+    host.loss = faults.loss ?? 0;
+    host.delay.set(delayOf(faults));
   }
 
   cut(a: string, b: string): void {
@@ -107,7 +116,7 @@ export class SimulatedNetwork {
   }
 
   #linksBetween(a: string, b: string): SimulatedLink[] {
-    return [...(this.#hosts.get(a)?.links ?? [])].filter((link) => link.peer.owner === b);
+    return [...(this.#hosts.get(a)?.links ?? [])].filter((link) => link.peer.owner.name === b);
   }
 
   #serve(host: Host, address: string, handler: Handler): Closable {
@@ -142,8 +151,8 @@ export class SimulatedNetwork {
   }
 
   #connect(a: Host, b: Host): [SimulatedLink, SimulatedLink] {
-    const near = new SimulatedLink(this, this.#time, a.name);
-    const far = new SimulatedLink(this, this.#time, b.name);
+    const near = new SimulatedLink(this, this.#time, a);
+    const far = new SimulatedLink(this, this.#time, b);
     near.peer = far;
     far.peer = near;
     a.links.add(near);
@@ -156,8 +165,16 @@ export class SimulatedNetwork {
   #channel(host: Host, name: string): Channel {
     if (host.channels.has(name)) throw new Error(`${host.name} has channel ${name} open already`);
     let lastArrival = 0;
-    const send = (to: string, message: unknown) => {
-      if (!host.alive || this.isCut(host.name, to)) return;
+    const drops = ({ loss }: Host) => loss > 0 && this.#random.next() < loss;
+    const receive = (to: string, message: unknown) => {
+      const target = this.#hosts.get(to);
+      if (!target || this.isCut(host.name, to) || drops(target)) return;
+      target.delay.through(() => {
+        if (target.alive) target.channels.get(name)?.onmessage?.(host.name, message);
+      });
+    };
+    const transmit = (to: string, message: unknown) => {
+      if (!host.alive || this.isCut(host.name, to) || drops(host)) return;
       const { loss = 0, duplicate = 0, reorder = 0 } = this.faults;
       if (loss > 0 && this.#random.next() < loss) return;
       const copies = duplicate > 0 && this.#random.next() < duplicate ? 2 : 1;
@@ -168,12 +185,10 @@ export class SimulatedNetwork {
           arrival = Math.max(arrival, lastArrival);
           lastArrival = arrival;
         }
-        this.#time.after(arrival - this.#time.now(), () => {
-          if (this.isCut(host.name, to)) return;
-          this.#hosts.get(to)?.channels.get(name)?.onmessage?.(host.name, message);
-        });
+        this.#time.after(arrival - this.#time.now(), () => receive(to, message));
       }
     };
+    const send = (to: string, message: unknown) => host.delay.through(() => transmit(to, message));
     const channel = new SimulatedChannel(send, () => host.channels.delete(name));
     host.channels.set(name, channel);
     return channel;
@@ -192,26 +207,29 @@ class SimulatedChannel implements Channel {
 }
 
 class SimulatedLink implements Link {
-  readonly owner: string;
+  readonly owner: Host;
   peer!: SimulatedLink;
   onmessage: ((message: LinkMessage) => void) | undefined;
   onclose: (() => void) | undefined;
   onDone = () => {};
   readonly #network: SimulatedNetwork;
-  readonly #time: Time;
+  readonly #time: Clock;
   #stalled: LinkMessage[] = [];
   #lastArrival = 0;
   #open = true;
 
-  constructor(network: SimulatedNetwork, time: Time, owner: string) {
+  constructor(network: SimulatedNetwork, time: Clock, owner: Host) {
     this.#network = network;
     this.#time = time;
     this.owner = owner;
   }
 
   send(message: LinkMessage): void {
-    if (!this.#open) return;
-    if (this.#network.isCut(this.owner, this.peer.owner)) this.#stalled.push(message);
+    if (this.#open) this.owner.delay.through(() => this.#transmit(message));
+  }
+
+  #transmit(message: LinkMessage): void {
+    if (this.#network.isCut(this.owner.name, this.peer.owner.name)) this.#stalled.push(message);
     else this.#deliver(() => this.peer.#open && this.peer.onmessage?.(message));
   }
 
@@ -219,14 +237,14 @@ class SimulatedLink implements Link {
     for (const link of [this, this.peer]) {
       const stalled = link.#stalled;
       link.#stalled = [];
-      for (const message of stalled) link.send(message);
+      if (link.#open) for (const message of stalled) link.#transmit(message);
     }
   }
 
   close(): void {
     if (!this.#open) return;
     this.#finish();
-    this.#deliver(() => this.peer.#remoteClosed());
+    this.owner.delay.through(() => this.#deliver(() => this.peer.#remoteClosed()));
   }
 
   /** Closes this end immediately, and the other after the network delay. */
@@ -250,7 +268,7 @@ class SimulatedLink implements Link {
 
   #deliver(callback: () => void): void {
     this.#lastArrival = Math.max(this.#time.now() + this.#network.delay(), this.#lastArrival);
-    this.#time.after(this.#lastArrival - this.#time.now(), callback);
+    this.#time.after(this.#lastArrival - this.#time.now(), () => this.peer.owner.delay.through(callback));
   }
 }
 

@@ -5,17 +5,22 @@
 // Timers and deliveries share one heap. The loop runs the earliest events, drains the resulting microtasks (one turn of
 // the real event loop), and repeats. No component waits for real time or real I/O, so nothing else can happen in
 // between.
+//
+// Virtual time never stops, so the network and disks work during a pause. Cluster time and the clocks of processes do.
 
 import { type DateStep, type TimeSync, withStep } from '../../lib/async/date-steps.ts';
 import type { Cancel, Clock } from '../clock.ts';
 import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
+import { withDiskFullFault } from '../full-disk.ts';
+import type { ProcessFaults } from '../process-faults.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
 import { TimerHeap } from '../timer-heap.ts';
 import { createMemoryBlocks } from './memory-blocks.ts';
 import { nestedWork } from './nested.ts';
+import { SimulatedClock } from './simulated-clock.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 
 export interface SimulationOptions {
@@ -39,8 +44,8 @@ interface Process {
   env: Env;
   trace: ProcessTrace;
   alive: boolean;
-  /** How far its clock is ahead, in ms. */
-  skew: number;
+  time: SimulatedClock;
+  faults: ProcessFaults;
 }
 
 const noDisk = (): never => {
@@ -54,6 +59,11 @@ export class Simulation {
   readonly random: Random;
   readonly network: SimulatedNetwork;
   readonly timeSync = this.#timeSyncWhile(() => true);
+  /** Virtual time without date steps. */
+  readonly #base: Clock = { now: () => this.#now, after: (ms, callback) => this.after(ms, callback) };
+  readonly #clusterTime = new SimulatedClock(this.#base);
+  /** Cluster time: virtual time without the pauses. */
+  readonly clock = this.#withDate(this.#clusterTime, () => true);
   readonly #options: SimulationOptions;
   readonly #events = new TimerHeap();
   readonly #processes = new Map<string, Process>();
@@ -64,6 +74,7 @@ export class Simulation {
   #now: number;
   #steps: readonly DateStep[] = [];
   #skipped = 0;
+  #paused = false;
 
   constructor(options: SimulationOptions = {}) {
     orderCrypto();
@@ -72,7 +83,7 @@ export class Simulation {
     this.random = seededRandom(this.seed);
     this.#now = options.start ?? Date.UTC(2026, 0, 1);
     this.network = new SimulatedNetwork(
-      { now: () => this.#now, after: (ms, callback) => this.after(ms, callback) },
+      this.#base,
       this.random,
       options.latency ?? { min: 0.2, max: 2 },
       options.faults ?? {},
@@ -86,9 +97,18 @@ export class Simulation {
 
   /** Steps the date forward without any time elapsing, as after the computer has slept. */
   stepDate(milliseconds: number): void {
-    this.#steps = withStep(this.#steps, { from: this.now(), to: this.now() + milliseconds });
+    const from = this.clock.now();
+    this.#steps = withStep(this.#steps, { from, to: from + milliseconds });
     this.#skipped += milliseconds;
     for (const listener of this.#stepListeners) listener();
+  }
+
+  #withDate(time: SimulatedClock, isAlive: () => boolean): Clock {
+    return {
+      now: () => time.now() + this.#skipped,
+      timeSync: this.#timeSyncWhile(isAlive),
+      after: (ms, callback) => time.after(ms, callback),
+    };
   }
 
   #timeSyncWhile(isAlive: () => boolean): TimeSync {
@@ -114,15 +134,9 @@ export class Simulation {
   /** Brings up a process: a new incarnation if that name ran before (kill it first). */
   env(name: string): Env {
     if (this.#processes.get(name)?.alive) throw new Error(`${name} is running; kill it first`);
-    const process: Process = { name, alive: true, skew: 0 } as Process;
-    const clock: Clock = {
-      now: () => this.now() + process.skew,
-      timeSync: this.#timeSyncWhile(() => process.alive),
-      after: (ms, callback) =>
-        this.after(ms, () => {
-          if (process.alive) callback();
-        }),
-    };
+    const process = { name, alive: true, time: new SimulatedClock(this.#base), faults: {} } as Process;
+    this.#setClock(process);
+    const clock = this.#withDate(process.time, () => process.alive);
     // Each process has its own source, so that an extra draw in one does not affect the others.
     const random = seededRandom(Math.floor(this.random.next() * 2 ** 32));
     process.trace = new ProcessTrace(name, clock, random, {
@@ -140,7 +154,7 @@ export class Simulation {
       random,
       network: this.network.up(name),
       get disk() {
-        return disk ? disk(name, simulation) : noDisk();
+        return disk ? withDiskFullFault(disk(name, simulation), () => process.faults.diskFull === true) : noDisk();
       },
       blocks: this.#blocks,
       trace: process.trace,
@@ -154,6 +168,7 @@ export class Simulation {
     const process = this.#processes.get(name);
     if (!process?.alive) return;
     process.alive = false;
+    process.time.stop();
     this.network.down(name);
   }
 
@@ -161,10 +176,32 @@ export class Simulation {
     return this.#processes.get(name)?.alive ?? false;
   }
 
-  /** Sets how far a process's clock is ahead (negative: behind), in ms. */
-  skew(name: string, milliseconds: number): void {
+  /** Replaces the faults of a running process. Its clock can be set behind only before it is first read. */
+  setFaults(name: string, faults: ProcessFaults): void {
     const process = this.#processes.get(name);
-    if (process) process.skew = milliseconds;
+    if (!process?.alive) return;
+    process.faults = faults;
+    this.#setClock(process);
+    this.network.setFaults(name, faults);
+  }
+
+  get paused(): boolean {
+    return this.#paused;
+  }
+
+  /** Stops or restarts cluster time and the clocks of all processes. */
+  setPaused(paused: boolean): void {
+    this.#paused = paused;
+    if (paused) this.#clusterTime.stop();
+    else this.#clusterTime.run(this.#clusterTime.now() - this.#now);
+    for (const process of this.#processes.values()) if (process.alive) this.#setClock(process);
+  }
+
+  #setClock({ time, faults: { frozen, skew = 0 } }: Process): void {
+    const clusterTime = this.#clusterTime.now();
+    if (frozen) time.stop();
+    else if (this.#paused) time.stop(clusterTime + skew);
+    else time.run(clusterTime - this.#now + skew);
   }
 
   /** The gates of a process, for a conductor. */

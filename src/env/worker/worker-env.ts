@@ -6,7 +6,7 @@ import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { withDiskFullFault } from '../full-disk.ts';
 import { collectGarbageAfterWork } from '../gc.ts';
-import { type ProcessFaults, setFaultyClock } from '../process-faults.ts';
+import { delayOf, type ProcessFaults, setFaultyClock } from '../process-faults.ts';
 import { ProcessTrace } from '../process-trace.ts';
 import { ScaledClock } from '../scaled-clock.ts';
 import { withSeed } from '../seeded-topics.ts';
@@ -33,7 +33,7 @@ export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, op
   const applyFaults = (faults: ProcessFaults) => {
     processFaults = faults;
     setClock();
-    network.setDelay(faults.frozen ? Number.POSITIVE_INFINITY : (faults.delay ?? 0));
+    network.setDelay(delayOf(faults));
     network.loss = faults.loss ?? 0;
   };
   if (workerInit.processFaults) applyFaults(workerInit.processFaults);

@@ -1,0 +1,66 @@
+// A clock in a simulation, which can be stopped and set ahead: that of the cluster, or of one process.
+//
+// Invariants: it never shows an earlier time than it has shown; a stopped clock has no timers in the simulation's heap,
+// so it costs nothing however long it stands; timers that fall due together fire in the order of their due times.
+
+import type { Cancel, Clock } from '../clock.ts';
+
+interface Timer {
+  due: number;
+  callback: () => void;
+  /** Removes it from the simulation's heap. */
+  disarm?: Cancel | undefined;
+}
+
+export class SimulatedClock implements Clock {
+  readonly #base: Clock;
+  readonly #timers = new Set<Timer>();
+  #offset = 0;
+  #stoppedAt: number | undefined;
+  #latest = Number.NEGATIVE_INFINITY;
+
+  /** `base` is the simulation's virtual time, without date steps. */
+  constructor(base: Clock) {
+    this.#base = base;
+  }
+
+  now(): number {
+    this.#latest = Math.max(this.#latest, this.#stoppedAt ?? this.#base.now() + this.#offset);
+    return this.#latest;
+  }
+
+  after(milliseconds: number, callback: () => void): Cancel {
+    const timer: Timer = { due: this.now() + Math.max(0, milliseconds), callback };
+    this.#timers.add(timer);
+    this.#arm(timer);
+    return () => {
+      this.#timers.delete(timer);
+      timer.disarm?.();
+    };
+  }
+
+  /** Runs `offset` ms ahead of its base. If that is earlier than it has shown, it waits for the base. */
+  run(offset: number): void {
+    if (this.#stoppedAt === undefined && offset === this.#offset) return;
+    this.#stoppedAt = undefined;
+    this.#offset = offset;
+    for (const timer of [...this.#timers].sort((a, b) => a.due - b.due)) this.#arm(timer);
+  }
+
+  /** Stands still at `time`, or where it is. */
+  stop(time = this.now()): void {
+    this.#stoppedAt = time;
+    for (const timer of this.#timers) timer.disarm?.();
+  }
+
+  #arm(timer: Timer): void {
+    timer.disarm?.();
+    if (this.#stoppedAt !== undefined) return;
+    timer.disarm = this.#base.after(timer.due - this.#offset - this.#base.now(), () => {
+      this.#timers.delete(timer);
+      // Rounding may leave the base a fraction short.
+      this.#latest = Math.max(this.#latest, timer.due);
+      timer.callback();
+    });
+  }
+}
