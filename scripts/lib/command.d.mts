@@ -1,1 +1,1 @@
-export function buildCommand(outDir?: string): Promise<void>;
+export function buildCommand(outDir?: string, options?: { headless?: boolean }): Promise<void>;

@@ -1,21 +1,22 @@
-// Bundles the `drydock` command for the package, which has only cli/ and dist/.
+// Bundles the `drydock` command for the packages, which have no dependencies.
 
 import { join } from 'node:path';
 import { copyQuickJs } from './bundle.mjs';
 import { root } from './run.mjs';
 
-/** Builds the command, with the licences of what is in it. */
-export async function buildCommand(outDir = join(root, 'cli')) {
+/** Builds the command, with the licences of what is in it. `headless` leaves out whatever needs the page. */
+export async function buildCommand(outDir = join(root, 'cli'), { headless = false } = {}) {
   const { build, defaultServerConditions } = await import('vite');
   const esbuild = await import('esbuild');
   const { notices } = await import('./notices.mjs');
+  const condition = headless ? 'drydock-headless' : 'drydock-package';
   await build({
     root,
     configFile: false,
     publicDir: false,
     logLevel: 'error',
     plugins: [notices().write],
-    ssr: { noExternal: true, resolve: { conditions: ['drydock-package', ...defaultServerConditions] } },
+    ssr: { noExternal: true, resolve: { conditions: [condition, ...defaultServerConditions] } },
     build: {
       ssr: 'src/cli/main.ts',
       outDir,
@@ -33,6 +34,7 @@ export async function buildCommand(outDir = join(root, 'cli')) {
     },
   });
   copyQuickJs(outDir);
+  if (headless) return;
   const outfile = join(outDir, 'utility-worker.js');
   await esbuild.build({ absWorkingDir: root, entryPoints: ['workers/utility.ts'], bundle: true, outfile });
 }

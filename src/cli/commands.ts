@@ -1,5 +1,6 @@
 // The subcommands and flags of `drydock`. Each implementation is loaded on demand, which keeps --help quick.
 
+import { pageCommands } from '#page-commands';
 import { array, bool, duration, type Flags, int, strings, text } from '../command/flags.ts';
 import type { CommandNode } from '../command/tree.ts';
 import { whatIfFlags } from '../whatif/flag-specs.ts';
@@ -69,7 +70,7 @@ const commands: Command[] = [
       'The control plane runs in a browser tab. After Ctrl-C, the pods keep running and all data is kept.',
       'drydock down removes the cluster. In a checkout: npm start -- up [options]',
     ],
-    run: async (call) => (await import('./up.ts')).up(call),
+    run: pageCommands.up,
   },
   {
     use: 'down',
@@ -91,7 +92,7 @@ const commands: Command[] = [
       bool('new', 'Start another class, with new links and an empty board'),
       bool('erase', 'Delete the stored names and progress of all classes, and exit'),
     ],
-    run: async (call) => (await import('./class.ts')).serveClass(call),
+    run: pageCommands.class,
   },
   {
     use: 'grade PATH...',
@@ -144,7 +145,7 @@ const commands: Command[] = [
     notes: [
       'Exit code: 0 without errors, 1 if the command could not run, 2 if there are errors, 3 if only --strict failed.',
     ],
-    run: async (call) => (await import('./check.ts')).checkCourse(call),
+    run: pageCommands.check,
   },
   {
     use: 'export SITE',
@@ -156,7 +157,7 @@ const commands: Command[] = [
       text('report-url', 'The https: or mailto: address that Help links to for bug reports'),
       bool('prune', 'Delete the files of earlier exports now, instead of keeping them for open tabs'),
     ],
-    run: async (call) => (await import('./export.ts')).exportSite(call),
+    run: pageCommands.export,
   },
   {
     use: 'whatif -f PATH',
@@ -266,5 +267,5 @@ export const drydock: Command = {
     bool('version', 'Print the version'),
   ],
   notes: ["The manual is at docs/ under the page's URL: http://127.0.0.1:4173/docs/ by default."],
-  run: async (call) => (await import('./page.ts')).servePage(call),
+  run: pageCommands.page,
 };

@@ -1,0 +1,1 @@
+export function packHeadless(directory: string): Promise<string>;
