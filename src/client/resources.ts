@@ -4,6 +4,7 @@
 // them.
 
 import type {
+  APIService,
   ClusterRole,
   ClusterRoleBinding,
   ConfigMap,
@@ -164,6 +165,7 @@ export const storageVersionMigrations = resource<V1beta1StorageVersionMigration>
   'StorageVersionMigration',
   clusterScoped,
 );
+export const apiServices = resource<APIService>('apiregistration.k8s.io/v1', 'APIService', clusterScoped);
 export const customResourceDefinitions = resource<CustomResourceDefinition>(
   'apiextensions.k8s.io/v1',
   'CustomResourceDefinition',

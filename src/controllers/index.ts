@@ -4,6 +4,7 @@
 // the process stops them, discards its caches and rejoins the election (upstream exits and is restarted).
 
 import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
+import { DiscoveryCache } from '../client/discovery/discovery-cache.ts';
 import { InformerFactory, newController, newEventRecorder, type RestClient } from '../client/index.ts';
 import { sleep } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
@@ -38,10 +39,12 @@ export async function startControllerManager(env: Env, options: ControllerManage
       detectMutation,
       onError: (resource, error) => onError(`watch ${resource.resource}`, error),
     });
+    let discovery: DiscoveryCache | undefined;
     const context: ControllerContext = {
       env,
       client,
       informers,
+      discovery: () => (discovery ??= new DiscoveryCache(env.clock, client, informers)),
       config,
       recorder: (component) => newEventRecorder(env, client, { component }),
       controller: (name, options) => newController({ ...options, env, name, onError: context.onError(name) }),
@@ -56,7 +59,10 @@ export async function startControllerManager(env: Env, options: ControllerManage
     const run = async ([loop, needed]: (typeof loops)[number], own: AbortSignal) => {
       if (await informers.waitForCacheSync(own, needed)) await loop.run(own);
     };
-    await Promise.all(loops.map((loop) => run(loop, AbortSignal.any([signal]))));
+    await Promise.all([
+      discovery?.run(signal, (error) => onError('discovery', error)),
+      ...loops.map((loop) => run(loop, AbortSignal.any([signal]))),
+    ]);
   }
 
   return startComponent(

@@ -23,7 +23,7 @@ async function start(response: unknown = { resources: [tides] }) {
   const spec = { group: 'sea.example', version: 'v1', groupPriorityMinimum: 100, versionPriority: 100, service };
   await call('POST', apiServices, { metadata: { name: 'v1.sea.example' }, spec });
   const reason = async () => {
-    await api.simulation.run(11_000);
+    await api.simulation.run(300);
     return (await call('GET', `${apiServices}/v1.sea.example`)).body.status.conditions[0].reason;
   };
   const reasons = [await reason()];

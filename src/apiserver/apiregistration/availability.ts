@@ -1,4 +1,7 @@
-// Polls aggregated APIs for discovery and sets their Available condition (kube-aggregator's availability controller).
+// Reads the discovery of aggregated APIs and sets their Available condition (kube-aggregator's availability controller).
+//
+// Invariants: an API is checked periodically, and when its APIService, Service or EndpointSlices change. It is in this
+// server's discovery before this server reports it as available.
 
 import type { APIResource, APIResourceList, APIService } from '../../api/generated/types.ts';
 import { type Cancel, rfc3339, timeoutSignal } from '../../env/clock.ts';
@@ -11,31 +14,41 @@ import { remoteServices, requestRemote } from './aggregator.ts';
 import { group } from './objects.ts';
 
 const timeoutMs = 5000;
-const settleDelayMs = 1000;
+const settleDelayMs = 100;
 const pollIntervalMs = 10_000;
 
 /** Watches APIServices until stopped. */
 export function keepAvailability(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog' | 'remoteApis' | 'stopping'>,
 ): { stop(): void } {
-  const { storagePrefix } = core.catalog.registry(group, 'apiservices').resource;
   let cancel: Cancel = () => {};
   let round = 0;
 
   async function settle(): Promise<void> {
     cancel();
     const thisRound = ++round;
-    const found = await Promise.all(remoteServices(core).map((service) => check(core, service)));
-    if (thisRound !== round || core.stopping) return;
-    core.remoteApis = found.filter((api) => api !== undefined);
-    if (found.length > 0) cancel = core.env.clock.after(pollIntervalMs, settle);
+    const services = remoteServices(core);
+    const found = services.map(({ spec }) =>
+      core.remoteApis.find((api) => api.group === spec?.group && api.version === spec.version),
+    );
+    const publish = () => {
+      core.remoteApis = found.filter((api) => api !== undefined);
+    };
+    const isSuperseded = () => thisRound !== round || core.stopping;
+    publish();
+    await Promise.all(
+      services.map(async (service, index) => {
+        const { api, condition } = await check(core, service);
+        if (isSuperseded()) return;
+        found[index] = api;
+        publish();
+        await report(core, service, ...condition);
+      }),
+    );
+    if (services.length > 0 && !isSuperseded()) cancel = core.env.clock.after(pollIntervalMs, settle);
   }
 
-  const keeping = keep(core, {
-    stamp: () => `${core.store.cache.collection(storagePrefix).changes}`,
-    settle,
-    delay: settleDelayMs,
-  });
+  const keeping = keep(core, { stamp: backendsStamp(core), settle, delay: settleDelayMs });
   return {
     stop() {
       keeping.stop();
@@ -44,11 +57,38 @@ export function keepAvailability(
   };
 }
 
+/** Fingerprints the aggregated APIServices, with their Services and EndpointSlices. */
+function backendsStamp(core: Pick<Core, 'store' | 'catalog'>): () => string {
+  const inputs = [
+    core.catalog.registry(group, 'apiservices'),
+    core.catalog.registry('', 'services'),
+    core.catalog.registry('discovery.k8s.io', 'endpointslices'),
+  ].map(({ resource }) => resource.storagePrefix);
+  const versionsOf = ({ metadata, spec }: APIService) => {
+    const { namespace, name } = spec?.service ?? {};
+    const backends = inputs
+      .slice(1)
+      .flatMap((prefix) => core.store.cache.collection(prefix).list(`${prefix}${namespace}/`))
+      .map(({ object }) => object.metadata)
+      .filter((each) => (each.labels?.['kubernetes.io/service-name'] ?? each.name) === name);
+    return [metadata, ...backends].map((each) => each?.resourceVersion);
+  };
+  let lastChanges = '';
+  let stamp = '';
+  return () => {
+    const changes = inputs.reduce((sum, prefix) => sum + core.store.cache.collection(prefix).changes, 0);
+    const current = `${core.store.cache.fills} ${changes}`;
+    if (current !== lastChanges) stamp = remoteServices(core).flatMap(versionsOf).join();
+    lastChanges = current;
+    return stamp;
+  };
+}
+
 /** Never rejects. */
 async function check(
   core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>,
   service: APIService,
-): Promise<RemoteApi | undefined> {
+): Promise<{ api?: RemoteApi; condition: [reason: string, message: string] }> {
   const { group: name = '', version = '' } = service.spec ?? {};
   const path = `/apis/${name}/${version}`;
   const { signal, cancel } = timeoutSignal(core.env.clock, timeoutMs);
@@ -57,11 +97,9 @@ async function check(
     const text = await response.text();
     if (!response.ok) throw new Error(`bad status from ${path}: ${response.status}`);
     const resources = normalizeResources((JSON.parse(text) as APIResourceList).resources ?? []);
-    await report(core, service, 'Passed', 'all checks passed');
-    return { group: name, version, resources };
+    return { api: { group: name, version, resources }, condition: ['Passed', 'all checks passed'] };
   } catch (error) {
-    await report(core, service, ...unavailableCondition(service, messageOf(error)));
-    return undefined;
+    return { condition: unavailableCondition(service, messageOf(error)) };
   } finally {
     cancel();
   }

@@ -1,7 +1,7 @@
 // Implements cascading deletion: background, foreground and orphan. Upstream: pkg/controller/garbagecollector
 // garbagecollector.go attemptToDeleteItem, attemptToOrphanWorker.
-// Invariants: owners are confirmed absent by a live read, never from the cache; deletes have a UID precondition, so a
-// new object with the same name is safe.
+// Invariants: owners are confirmed absent by a live read, unless their kind was deleted with them; deletes have a UID
+// precondition, so a new object with the same name is safe.
 
 import type { ObjectMeta, OwnerReference } from '../../api/generated/types.ts';
 import {
@@ -119,6 +119,7 @@ export class Collector {
     context: ReconcileContext,
   ): Promise<'solid' | 'dangling' | 'waiting'> {
     const resource = resourceForKind(this.#resources(), owner.apiVersion, owner.kind);
+    if (!resource && node.absentOwners?.includes(owner.uid)) return 'dangling';
     if (!resource) throw new Error(`no matches for kind "${owner.kind}" in version "${owner.apiVersion}"`);
     // A cluster-scoped object's namespaced owner cannot be resolved, so the object is never collected.
     if (resource.namespaced && node.namespace === '') return 'solid';

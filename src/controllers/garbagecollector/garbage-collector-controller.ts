@@ -1,20 +1,23 @@
 // Deletes objects whose owners no longer exist. Upstream: pkg/controller/garbagecollector.
 // Watch events maintain a graph of owners and dependents (graph.ts). Changes add UIDs to the delete and orphan queues,
 // whose workers decide using live reads (collector.ts).
-// Invariant: nothing is processed until every informer has synced.
+// Invariant: the graph has the objects of every known kind before an owner's finalizer is removed, unless a list times
+// out.
 
 import {
   causeOf,
+  customResourceDefinitions,
   type EventHandler,
+  groupResource,
   isConflict,
   type KubernetesObject,
   newController,
   type ReconcileContext,
   type ReconcileResult,
   type Resource,
+  resourceForKind,
   WorkQueue,
 } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
 import type { InitController } from '../shared/context.ts';
 import { Collector } from './collector.ts';
@@ -22,12 +25,12 @@ import { type Consequences, OwnershipGraph } from './graph.ts';
 import { Monitors } from './monitors.ts';
 
 const virtualNodeRetryMs = 5000;
-const syncPollMs = 100;
 
 export const initGarbageCollector: InitController = ({
   env,
   client,
   informers,
+  discovery: sharedDiscovery,
   config,
   recorder: newRecorder,
   onError,
@@ -37,8 +40,32 @@ export const initGarbageCollector: InitController = ({
   const deleteQueue = new WorkQueue({ clock: env.clock });
   const orphanQueue = new WorkQueue({ clock: env.clock });
   const graph = new OwnershipGraph();
-  const monitors = new Monitors(env, client, informers, handlerFor);
-  const collector = new Collector(client, () => monitors.resources);
+  const discovery = sharedDiscovery();
+  const monitors = new Monitors(env.clock, informers, handlerFor);
+  const collector = new Collector(client, () => discovery.resources);
+
+  // A CRD is removed after its objects, but their monitor may stop before it has delivered their deletions.
+  informers.of(customResourceDefinitions).addHandler({
+    onDelete(definition) {
+      for (const { uid, resource } of graph.nodes()) {
+        if (resource && groupResource(resource) === definition.metadata.name)
+          enqueue(graph.remove(uid), causeOf(definition));
+      }
+    },
+  });
+
+  /** Cuts short the backoff of owners whose kind was unknown, and of their dependents. */
+  function retryOwnersOf(added: readonly Resource[]): void {
+    for (const node of graph.nodes()) {
+      if (!node.virtual || !resourceForKind(added, node.apiVersion, node.kind)) continue;
+      for (const { uid } of [node, ...node.dependents]) deleteQueue.add(uid);
+    }
+  }
+
+  async function graphSynced(): Promise<void> {
+    await discovery.refreshed();
+    await monitors.synced();
+  }
 
   function handlerFor(resource: Resource): EventHandler<KubernetesObject> {
     const observe = (object: KubernetesObject) => enqueue(graph.observe(resource, object), causeOf(object));
@@ -62,6 +89,7 @@ export const initGarbageCollector: InitController = ({
   }
 
   async function attemptToDelete(uid: string, context: ReconcileContext): Promise<ReconcileResult> {
+    if (graph.get(uid)?.deletingDependents) await graphSynced();
     const node = graph.get(uid);
     if (!node) return {};
     const outcome = await collector.attemptToDelete(node, context);
@@ -76,6 +104,7 @@ export const initGarbageCollector: InitController = ({
   }
 
   async function attemptToOrphan(uid: string, context: ReconcileContext): Promise<ReconcileResult> {
+    await graphSynced();
     const node = graph.get(uid);
     if (node && (await collector.orphan(node, context)) === 'absent') {
       enqueue(graph.remove(uid), { spanId: context.trace.spanId });
@@ -92,9 +121,20 @@ export const initGarbageCollector: InitController = ({
   const orphaner = newController({ ...common, queue: orphanQueue, reconcile: attemptToOrphan });
   return {
     async run(signal) {
-      const watching = monitors.run(signal, (error) => report('discovery', error));
-      while (!monitors.hasSynced() && !signal.aborted) await sleep(env.clock, syncPollMs, signal).catch(() => {});
-      await Promise.all([watching, deleter.run(signal), orphaner.run(signal)]);
+      await discovery.refreshed();
+      monitors.follow(discovery.resources, signal);
+      const unsubscribe = discovery.subscribe((added) => {
+        monitors.follow(discovery.resources, signal);
+        retryOwnersOf(added);
+      });
+      const stop = () => {
+        unsubscribe();
+        monitors.follow([], signal);
+      };
+      if (signal.aborted) return stop();
+      signal.addEventListener('abort', stop, { once: true });
+      await monitors.synced();
+      await Promise.all([deleter.run(signal), orphaner.run(signal)]);
     },
   };
 };

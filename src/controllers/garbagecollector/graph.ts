@@ -15,6 +15,8 @@ export interface GraphNode {
   name: string;
   owners: readonly OwnerReference[];
   readonly dependents: Set<GraphNode>;
+  /** The UIDs of owners that were removed from the graph. */
+  absentOwners?: string[];
   /** Referenced by a dependent, but not yet observed. */
   virtual: boolean;
   beingDeleted: boolean;
@@ -37,6 +39,10 @@ export class OwnershipGraph {
 
   get(uid: string): GraphNode | undefined {
     return this.#nodes.get(uid);
+  }
+
+  nodes(): Iterable<GraphNode> {
+    return this.#nodes.values();
   }
 
   observe(resource: Resource, object: KubernetesObject): Consequences {
@@ -100,7 +106,10 @@ export class OwnershipGraph {
       if (owner?.deletingDependents) found.attemptToDelete.add(owner);
       if (owner?.virtual && owner.dependents.size === 0) this.#nodes.delete(ownerUid);
     }
-    for (const dependent of node.dependents) found.attemptToDelete.add(dependent);
+    for (const dependent of node.dependents) {
+      dependent.absentOwners = [...(dependent.absentOwners ?? []), uid];
+      found.attemptToDelete.add(dependent);
+    }
     return found;
   }
 

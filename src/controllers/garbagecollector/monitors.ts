@@ -1,92 +1,78 @@
 // Watches every deletable resource. Upstream: pkg/controller/garbagecollector GraphBuilder monitors and
 // GarbageCollector.Sync.
-// Invariants: discovery is refreshed every 30 s to follow added and removed CRDs; existing shared informers are reused;
-// other resources get metadata-only watches.
+// Invariants: existing shared informers are reused; other resources get metadata-only watches.
 
 import {
-  apiVersionOf,
   type DiscoveredResource,
-  discoverResources,
   type EventHandler,
   groupResource,
   type InformerFactory,
   type KubernetesObject,
   type Resource,
-  type RestClient,
 } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
+import type { Clock } from '../../env/clock.ts';
 
-const rediscoverMs = 30_000;
-const firstDiscoveryRetryMs = 1000;
+/** After this time, a resource that cannot be listed no longer delays the collection of the others. */
+const syncTimeoutMs = 30_000;
 const metadataOnly = true;
 // Events are numerous and have no owners or dependents (--ignored-resources).
 const ignored = new Set(['events', 'events.events.k8s.io']);
 
 interface Monitor {
-  informer: { hasSynced(): boolean };
+  /** Resolves when the informer has synced, timed out or stopped. */
+  ready: Promise<void>;
   stop(): void;
 }
 
+const isMonitored = (resource: DiscoveredResource) =>
+  ['delete', 'list', 'watch'].every((verb) => resource.verbs.includes(verb)) && !ignored.has(groupResource(resource));
+
 export class Monitors {
-  /** The latest discovery result, including unwatched resources. */
-  resources: readonly DiscoveredResource[] = [];
-  readonly #env: Env;
-  readonly #client: RestClient;
+  readonly #clock: Clock;
   readonly #informers: InformerFactory;
   readonly #handler: (resource: Resource) => EventHandler<KubernetesObject>;
-  readonly #monitors = new Map<string, Monitor>();
+  readonly #monitors = new Map<DiscoveredResource, Monitor>();
 
   constructor(
-    env: Env,
-    client: RestClient,
+    clock: Clock,
     informers: InformerFactory,
     handler: (resource: Resource) => EventHandler<KubernetesObject>,
   ) {
-    this.#env = env;
-    this.#client = client;
+    this.#clock = clock;
     this.#informers = informers;
     this.#handler = handler;
   }
 
-  /** Whether there is at least one monitor and all have synced. */
-  hasSynced(): boolean {
-    return this.#monitors.size > 0 && [...this.#monitors.values()].every(({ informer }) => informer.hasSynced());
+  /** Resolves once every current monitor is ready. */
+  async synced(): Promise<void> {
+    await Promise.all([...this.#monitors.values()].map(({ ready }) => ready));
   }
 
-  /** Follows discovery until the signal aborts. */
-  async run(signal: AbortSignal, onError: (error: unknown) => void): Promise<void> {
-    while (!signal.aborted) {
-      let delayMs = rediscoverMs;
-      try {
-        const { resources } = await discoverResources(this.#client, { signal });
-        this.#follow(resources, signal);
-      } catch (error) {
-        if (signal.aborted) break;
-        onError(error);
-        delayMs = this.resources.length === 0 ? firstDiscoveryRetryMs : rediscoverMs;
-      }
-      await sleep(this.#env.clock, delayMs, signal).catch(() => {});
-    }
-    for (const { stop } of this.#monitors.values()) stop();
-  }
-
-  #follow(resources: readonly DiscoveredResource[], signal: AbortSignal): void {
-    this.resources = resources;
-    const wanted = new Map<string, DiscoveredResource>();
-    for (const resource of resources) {
-      const deletable = ['delete', 'list', 'watch'].every((verb) => resource.verbs.includes(verb));
-      if (deletable && !ignored.has(groupResource(resource)))
-        wanted.set(`${apiVersionOf(resource)} ${resource.resource}`, resource);
-    }
-    for (const [id, { stop }] of this.#monitors) {
-      if (wanted.has(id)) continue;
+  /** Watches exactly the deletable ones of these resources. */
+  follow(resources: readonly DiscoveredResource[], signal: AbortSignal): void {
+    const wanted = new Set(resources.filter(isMonitored));
+    for (const [resource, { stop }] of this.#monitors) {
+      if (wanted.has(resource)) continue;
       stop();
-      this.#monitors.delete(id);
+      this.#monitors.delete(resource);
     }
-    for (const [id, resource] of wanted) {
-      if (!this.#monitors.has(id))
-        this.#monitors.set(id, this.#informers.follow(resource, this.#handler(resource), metadataOnly, signal));
+    for (const resource of wanted) {
+      if (!this.#monitors.has(resource)) this.#monitors.set(resource, this.#start(resource, signal));
     }
+  }
+
+  #start(resource: Resource, signal: AbortSignal): Monitor {
+    const { informer, stop } = this.#informers.follow(resource, this.#handler(resource), metadataOnly, signal);
+    let resolve!: () => void;
+    const ready = new Promise<void>((settle) => (resolve = settle));
+    void ready.then(this.#clock.after(syncTimeoutMs, resolve));
+    void informer.synced().then(resolve);
+    return {
+      ready,
+      stop() {
+        stop();
+        resolve();
+      },
+    };
   }
 }

@@ -24,7 +24,7 @@ import {
 } from '../../client/index.ts';
 import { podCreations, podDeletions } from '../../env/trace-payloads/access.ts';
 import { instantOf } from '../../lib/async/date-steps.ts';
-import type { ControllerContext, InitController, Runnable } from '../shared/context.ts';
+import type { ControllerContext, Runnable } from '../shared/context.ts';
 import { CurrentPods } from '../shared/current-pods.ts';
 import { createExpected, deleteExpected } from '../shared/expected-pods.ts';
 import { podsByController, resolveController } from '../shared/owned-pods.ts';
@@ -39,10 +39,12 @@ const burstReplicas = 500;
 /** Added to waits for minReadySeconds, because condition timestamps have one-second resolution. */
 const timestampResolutionMs = 1000;
 
-export const initReplicaSetController: InitController = (context) => initReplicaController(context, replicaSetKind);
+type Context = Omit<ControllerContext, 'discovery'>;
+
+export const initReplicaSetController = (context: Context): Runnable => initReplicaController(context, replicaSetKind);
 
 export function initReplicaController<T extends ReplicaOwner>(
-  { env, client, informers, config, recorder: newRecorder, controller }: ControllerContext,
+  { env, client, informers, config, recorder: newRecorder, controller }: Context,
   kind: ReplicaOwnerKind<T>,
 ): Runnable {
   const queue = new WorkQueue({ clock: env.clock });

@@ -3,34 +3,29 @@
 // watch stops when no quota names its kind or the kind is no longer served.
 
 import type { GroupResource } from '../../api/status.ts';
+import type { DiscoveryCache } from '../../client/discovery/discovery-cache.ts';
 import {
-  apiVersionOf,
-  type DiscoveredResource,
-  discoverResources,
   type EventHandler,
   type InformerFactory,
   type KubernetesObject,
   persistentVolumeClaims,
   pods,
   type Resource,
-  type RestClient,
   resourceClaims,
   type SharedInformer,
   services,
 } from '../../client/index.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
-import type { TraceContext } from '../../env/trace.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
 
 // Sync timeout, so that one failing list does not block counting the other kinds.
 const syncTimeoutMs = 10_000;
-const rediscoverMs = 30_000;
+const neededVerbs = ['create', 'list', 'watch', 'delete'];
 // Kinds whose usage depends on the objects' contents, not only on their count.
 const measured: readonly Resource[] = [pods, services, persistentVolumeClaims, resourceClaims];
 
 interface Watched {
-  apiVersion: string;
+  resource: Resource;
   informer: SharedInformer<KubernetesObject>;
   stop(): void;
 }
@@ -42,36 +37,29 @@ export const idOf = ({ group, resource }: GroupResource): string => `${resource}
 
 export class CountedResources {
   readonly #env: Env;
-  readonly #client: RestClient;
+  readonly #discovery: DiscoveryCache;
   readonly #informers: InformerFactory;
   readonly #handler: (of: Resource) => EventHandler<KubernetesObject>;
   readonly #watched = new Map<string, Watched>();
-  #served: readonly DiscoveredResource[] = [];
-  #discoveredAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     env: Env,
-    client: RestClient,
+    discovery: DiscoveryCache,
     informers: InformerFactory,
     handler: (of: Resource) => EventHandler<KubernetesObject>,
   ) {
     this.#env = env;
-    this.#client = client;
+    this.#discovery = discovery;
     this.#informers = informers;
     this.#handler = handler;
   }
 
   /** A namespace's objects of one kind, or undefined if they cannot currently be listed. */
-  async objects(
-    kind: GroupResource,
-    namespace: string,
-    signal: AbortSignal,
-    trace: TraceContext,
-  ): Promise<KubernetesObject[] | undefined> {
+  async objects(kind: GroupResource, namespace: string, signal: AbortSignal): Promise<KubernetesObject[] | undefined> {
     const id = idOf(kind);
     let watched = this.#watched.get(id);
     if (!watched) {
-      const resource = await this.#find(kind, trace);
+      const resource = await this.#find(kind);
       if (!resource || signal.aborted) return undefined;
       watched = this.#watched.get(id) ?? this.#watch(resource, signal);
       this.#watched.set(id, watched);
@@ -91,35 +79,29 @@ export class CountedResources {
     for (const id of [...this.#watched.keys()]) if (!wanted.has(id)) this.#drop(id);
   }
 
-  /** Refreshes discovery, and stops watching kinds that are no longer served at the same version. */
-  async rediscover(signal: AbortSignal): Promise<void> {
-    await this.#discover({ signal });
-    for (const [id, { apiVersion }] of [...this.#watched]) {
-      const served = this.#served.find((each) => idOf(each) === id);
-      if (!served || apiVersionOf(served) !== apiVersion) this.#drop(id);
-    }
+  /** Stops watching kinds that are no longer served as they were. */
+  dropOutdated(): void {
+    for (const [id, { resource }] of [...this.#watched]) if (this.#served(id) !== resource) this.#drop(id);
   }
 
-  async #find(kind: GroupResource, trace: TraceContext): Promise<Resource | undefined> {
-    const id = idOf(kind);
-    const found = () => measured.find((each) => idOf(each) === id) ?? this.#served.find((each) => idOf(each) === id);
-    if (!found() && monotonic(this.#env.clock) - this.#discoveredAt >= rediscoverMs) await this.#discover({ trace });
-    return found();
+  async #find(kind: GroupResource): Promise<Resource | undefined> {
+    if (!isMeasured(kind)) await this.#discovery.refreshed();
+    return this.#served(idOf(kind));
   }
 
-  async #discover(options: { signal?: AbortSignal; trace?: TraceContext }): Promise<void> {
-    const { resources } = await discoverResources(this.#client, options);
-    const needed = ['create', 'list', 'watch', 'delete'];
-    this.#served = resources.filter(
-      ({ namespaced, verbs }) => namespaced && needed.every((verb) => verbs.includes(verb)),
+  #served(id: string): Resource | undefined {
+    return (
+      measured.find((each) => idOf(each) === id) ??
+      this.#discovery.resources.find(
+        (each) => idOf(each) === id && each.namespaced && neededVerbs.every((verb) => each.verbs.includes(verb)),
+      )
     );
-    this.#discoveredAt = monotonic(this.#env.clock);
   }
 
   #watch(resource: Resource, signal: AbortSignal): Watched {
     const metadataOnly = !isMeasured(resource);
     const followed = this.#informers.follow(resource, this.#handler(resource), metadataOnly, signal);
-    return { apiVersion: apiVersionOf(resource), ...followed };
+    return { resource, ...followed };
   }
 
   #drop(id: string): void {

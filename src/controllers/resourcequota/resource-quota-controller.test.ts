@@ -138,17 +138,13 @@ describe('the quota controller', () => {
     };
     const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
     await cluster.do(cluster.client.request('POST', definitions, { body: definition }));
-    await cluster.run(1000);
+    await cluster.run(200);
     const widget = (name: string) =>
       cluster.do(
         cluster.client.request('POST', '/apis/example.com/v1/namespaces/default/widgets', {
           body: { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name } },
         }),
       );
-    expect(await refusal(widget('early'))).toBe(
-      'widgets.example.com "early" is forbidden: status unknown for quota: q, resources: count/widgets.example.com',
-    );
-    await cluster.run(61_000);
     expect((await status(cluster))?.used).toEqual({ 'count/widgets.example.com': '0' });
     expect(await refusal(widget('one'))).toBe('accepted');
     expect(await refusal(widget('two'))).toContain('exceeded quota: q');

@@ -16,7 +16,6 @@ import {
   isNotFound,
   type KubernetesObject,
   keyOf,
-  newController,
   type ReconcileContext,
   type ReconcileResult,
   type Resource,
@@ -24,15 +23,13 @@ import {
   resourceQuotas,
   WorkQueue,
 } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
 import type { Cause } from '../../env/trace.ts';
-import { type InitController, together } from '../shared/context.ts';
+import type { InitController } from '../shared/context.ts';
 import { CountedResources, idOf, isMeasured } from './counted-resources.ts';
 
 const name = 'resourcequota-controller';
 /** --resource-quota-sync-period */
 const resyncMs = 5 * 60_000;
-const discoveryMs = 30_000;
 // Delay before recounting after a creation. Admission has already charged it, so this only repairs a recount that ran
 // between the charge and the object's creation, and may only raise usage.
 const settleMs = 1000;
@@ -49,11 +46,17 @@ function kindsOf(quota: ResourceQuota): Map<string, GroupResource> {
   return kinds;
 }
 
-export const initResourceQuotaController: InitController = ({ env, client, informers, config, onError }) => {
+export const initResourceQuotaController: InitController = ({
+  env,
+  client,
+  informers,
+  discovery,
+  config,
+  controller,
+}) => {
   const queue = new WorkQueue({ clock: env.clock });
   const quotaInformer = informers.of(resourceQuotas);
-  const counted = new CountedResources(env, client, informers, handlerFor);
-  const report = onError(name);
+  const counted = new CountedResources(env, discovery(), informers, handlerFor);
   /** Quotas whose usage may be lowered. For the others, the cache may lag behind a recent admission charge. */
   const mayLowerUsage = new Set<string>();
   const recount = (quota: ResourceQuota, cause: Cause) => {
@@ -130,12 +133,12 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
   }
 
   /** Current usage for each name in `hard`. Names that cannot be counted keep their previous value. */
-  async function count(quota: ResourceQuota, { signal, trace }: ReconcileContext): Promise<Record<string, string>> {
+  async function count(quota: ResourceQuota, { signal }: ReconcileContext): Promise<Record<string, string>> {
     const { namespace = '' } = quota.metadata;
     const names = hardNames(quota);
     const found = new Map<string, string>();
     for (const kind of kindsOf(quota).values()) {
-      const objects = await counted.objects(kind, namespace, signal, trace);
+      const objects = await counted.objects(kind, namespace, signal);
       if (!objects) continue;
       const inside = objects.filter((object) => inScope(quota, kind, object));
       for (const [each, amount] of totalUsage(kind, inside, namesOf(kind, names), env.clock.now()))
@@ -149,27 +152,15 @@ export const initResourceQuotaController: InitController = ({ env, client, infor
     return used;
   }
 
-  /** Polls discovery to start counting newly served kinds and stop watching removed ones. */
-  async function followDiscovery(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await sleep(env.clock, discoveryMs, signal).catch(() => {});
-      const objectCountQuotas = quotaInformer.lister
-        .list()
-        .filter((quota) => hardNames(quota).some((each) => each.startsWith('count/')));
-      if (signal.aborted || objectCountQuotas.length === 0) continue;
-      try {
-        await counted.rediscover(signal);
-      } catch (error) {
-        if (!signal.aborted) report('discovery', error);
-        continue;
-      }
-      for (const quota of objectCountQuotas)
-        if (hardNames(quota).some((each) => quota.status?.used?.[each] === undefined)) queue.add(keyOf(quota));
+  discovery().subscribe((added) => {
+    counted.dropOutdated();
+    for (const quota of quotaInformer.lister.list()) {
+      const kinds = kindsOf(quota);
+      if (added.some((each) => kinds.has(idOf(each)))) recount(quota, { reason: 'resync' });
     }
-  }
+  });
 
-  const controller = newController({ env, name, queue, reconcile, workers: config.workers, onError: report });
-  return together(controller, { run: followDiscovery });
+  return controller(name, { queue, reconcile, workers: config.workers });
 };
 
 /** Whether an update can move an object into a quota's scopes or out of them. */

@@ -2,6 +2,7 @@
 // ControllerContext and controller descriptors.
 
 import type { ControllerOptions } from '../../client/controller/controller.ts';
+import type { DiscoveryCache } from '../../client/discovery/discovery-cache.ts';
 import type { EventRecorder, InformerFactory, RestClient } from '../../client/index.ts';
 import type { Env } from '../../env/env.ts';
 import type { ControllerManagerConfig } from '../config.ts';
@@ -11,6 +12,8 @@ export interface ControllerContext {
   readonly client: RestClient;
   /** Shared informers, one per resource. Request them during initialization; they are started afterwards. */
   readonly informers: InformerFactory;
+  /** The served resources. Like an informer, it is shared, and must be requested during initialization. */
+  discovery(): DiscoveryCache;
   readonly config: ControllerManagerConfig;
   /** A recorder whose Events come from `component` ("deployment-controller"). */
   recorder(component: string): EventRecorder;

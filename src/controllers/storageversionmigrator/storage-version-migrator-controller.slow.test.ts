@@ -85,8 +85,9 @@ test('waits for a missing resource, and fails if it never appears or is not writ
   await migrate('', 'componentstatuses');
   await cluster.run(20_000);
   await define(1);
-  await cluster.run(60_000);
+  await cluster.run(500);
   expect(await conditions('boats')).toContain('Succeeded=True');
+  await cluster.run(60_000);
   expect(await conditions('ships')).toEqual(['Failed=True resource "ships.example.com" does not exist in discovery']);
   expect((await conditions('componentstatuses'))?.[0]).toMatch(/^Failed=True .*does not support/);
 });

@@ -12,7 +12,6 @@ import { findCondition, setCondition } from '../../client/conditions.ts';
 import {
   ApiError,
   customResourceDefinitions,
-  discoverResources,
   isConflict,
   isNotFound,
   type ReconcileContext,
@@ -32,7 +31,6 @@ const name = 'storage-version-migrator-controller';
 const pageSize = 500;
 /** How long to wait for a resource to appear in discovery; its CRD may have been part of the same apply. */
 const discoveryMs = 60_000;
-const discoveryRetryMs = 5000;
 /** The delay before another pass, if the CRD changed during this one. */
 const restartDelayMs = 1000;
 /** Bad Request, Forbidden, Method Not Allowed, Content Too Large and Unprocessable Content. */
@@ -50,13 +48,25 @@ const isOver = ({ status }: Migration) =>
 /** Whether the error is not retryable. */
 const isFinal = (error: unknown) => error instanceof ApiError && nonRetryableCodes.includes(error.code);
 
-export const initStorageVersionMigrator: InitController = ({ env, client, informers, config, controller }) => {
+export const initStorageVersionMigrator: InitController = ({
+  env,
+  client,
+  informers,
+  discovery,
+  config,
+  controller,
+}) => {
   const queue = new WorkQueue({ clock: env.clock });
   const informer = informers.of(storageVersionMigrations);
   informer.addHandler({
     onAdd(migration) {
       if (!isOver(migration)) queue.addObject(migration);
     },
+  });
+
+  const served = discovery();
+  served.subscribe(() => {
+    for (const migration of informer.lister.list()) if (!isOver(migration)) queue.addObject(migration);
   });
 
   async function report(
@@ -116,10 +126,10 @@ export const initStorageVersionMigrator: InitController = ({ env, client, inform
     if (isOver(migration)) return {};
     const { group = '', resource: plural } = migration.spec.resource;
     const wanted = group ? `${plural}.${group}` : plural;
-    const { resources } = await discoverResources(client, { trace });
-    const resource = resources.find((each) => each.group === group && each.resource === plural);
-    if (!resource && since(env.clock, Date.parse(migration.metadata.creationTimestamp ?? '')) < discoveryMs)
-      return { requeueAfterMs: discoveryRetryMs };
+    await served.refreshed();
+    const resource = served.resources.find((each) => each.group === group && each.resource === plural);
+    const waitMs = discoveryMs - since(env.clock, Date.parse(migration.metadata.creationTimestamp ?? ''));
+    if (!resource && waitMs > 0) return { requeueAfterMs: waitMs };
     if (!resource || !['list', 'patch', 'update'].every((verb) => resource.verbs.includes(verb))) {
       const message = resource
         ? `resource "${wanted}" does not support discovery operations: list, patch, update`

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ValidatingAdmissionPolicySpec } from '../../api/generated/types.ts';
-import { validatingAdmissionPolicies } from '../../client/index.ts';
+import { customResourceDefinitions, validatingAdmissionPolicies } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 // Preload these lazily imported modules, because virtual time does not wait for dynamic imports.
 import '../../api/generated/descriptions.ts';
@@ -47,4 +47,30 @@ test('type errors in expressions are reported in the status, once per generation
     policy.spec = spec(...good);
   });
   expect(await seen(2)).toBeUndefined();
+});
+
+test('a policy is checked again when a kind that it names is defined', async () => {
+  const cluster = await ControllerCluster.served({
+    controllers: ['validatingadmissionpolicy-status-controller'],
+    pods: false,
+  });
+  const rule = { apiGroups: ['example.com'], apiVersions: ['v1'], operations: ['CREATE'], resources: ['widgets'] };
+  const policy = { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: 'object.colour == 1' }] };
+  await cluster.do(cluster.client.create(validatingAdmissionPolicies, { metadata: { name: 'p' }, spec: policy }));
+  const statusSoon = async () => {
+    await cluster.run(5000);
+    return (await cluster.get(validatingAdmissionPolicies, 'p')).status;
+  };
+  expect(await statusSoon()).toEqual({ observedGeneration: 1, typeChecking: {} });
+  const openAPIV3Schema = { type: 'object', properties: { size: { type: 'integer' } } };
+  const spec = {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { plural: 'widgets', kind: 'Widget' },
+    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }],
+  };
+  await cluster.do(
+    cluster.client.create(customResourceDefinitions, { metadata: { name: 'widgets.example.com' }, spec }),
+  );
+  expect((await statusSoon())?.typeChecking?.expressionWarnings?.[0]?.warning).toContain("undefined field 'colour'");
 });
