@@ -5,6 +5,7 @@ import type { Duplex } from '../lib/socket.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
 import type { AuditPolicy } from './audit/policy.ts';
 import type { CertificateVerifier, StaticToken } from './auth/authenticator.ts';
+import type { RequestFaultPolicy } from './faults/request-faults.ts';
 import type { RetentionLimits } from './storage/retention.ts';
 
 /** A control plane component and its health endpoint. */
@@ -63,6 +64,8 @@ export interface ApiServerConfig {
   secure?: (connection: Duplex, trust: { serverName: string; ca?: string }) => Promise<Duplex>;
   /** Schedules the delivery of watch events. A delay lets them be batched. Default: immediately. */
   pace?: (work: () => void, watchers: number, narrow: boolean) => void;
+  /** Returns the current policy for injected faults, if there is one. */
+  faults?: (() => RequestFaultPolicy | undefined) | undefined;
   /** The components probed for ComponentStatuses. Default: none. */
   components?: ComponentServer[];
   /** Sent with watches, in `storageGenerationHeader`. */

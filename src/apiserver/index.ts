@@ -44,7 +44,7 @@ import { builtInStrategies } from './strategies/index.ts';
 import { keepServiceRanges } from './strategies/service-range-keeper.ts';
 
 export interface ApiServer extends Running {
-  /** Serves one request; never rejects. */
+  /** Serves one request. Rejects only if an injected fault loses the response. */
   handle(request: Request): Promise<Response>;
   /** Set while a stored value cannot be decrypted. */
   decryptionFailure(): string | undefined;

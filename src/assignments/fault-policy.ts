@@ -39,14 +39,14 @@ export function createFaultPolicy(faults: Faults, otherClient: RestClient): Faul
       if (crash) {
         const when = crash.scripted || crash.random.next() < crashAfterSendShare ? 'after' : 'before';
         crash.report(name, `crashes just ${when} sending ${request}`);
-        return `crash-${when}`;
+        return { fault: when === 'after' ? 'crashAfter' : 'crashBefore' };
       }
       const lost = draw('lost responses', chances.lostResponse);
       lost?.report(name, `loses the response to ${request}, which the API server has processed`);
-      if (lost) return 'lost-response';
+      if (lost) return { fault: 'lostResponse' };
       const failed = draw('failed requests', chances.failure);
       failed?.report(name, `gets a 500 error for ${request}, which has no effect`);
-      if (failed) return 'server-error';
+      if (failed) return { fault: 'error' };
       const conflict = method === 'PUT' ? draw('conflicts', chances.conflict) : undefined;
       conflict?.report(name, `sends ${request} just after another client has changed the object`);
       return conflict && causeConflict(path);
@@ -59,7 +59,7 @@ export function createFaultPolicy(faults: Faults, otherClient: RestClient): Faul
       if (!stale) return undefined;
       const lag = stale.scripted?.ms ?? minStallMs + (maxStallMs - minStallMs) * stale.random.next();
       stale.report(name, `has a stale cache of ${shortPath(path)} for ${(lag / 1000).toFixed(1)} s`);
-      return { fault: stale.scripted ? 'outage' : 'stall', lag };
+      return { fault: 'stalledWatch', lag, isOutage: stale.scripted !== undefined };
     },
   };
 }

@@ -34,6 +34,8 @@ export interface RequestContext {
   flow?: Flow;
   /** Set once the request has passed authorization. */
   authorized?: boolean;
+  /** Set if an injected fault loses the response. */
+  losesResponse?: boolean;
   audit?: RequestAudit | undefined;
   /** Audit annotations. */
   annotations?: Map<string, string>;

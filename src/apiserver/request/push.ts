@@ -13,7 +13,8 @@ type Bytes = Uint8Array<ArrayBuffer>;
 export interface ByteSink {
   /** Always accepts the chunk. Returns false to pause the source until `resume` is called. */
   write(piece: Bytes): boolean;
-  end(): void;
+  /** With an error, the body is truncated. */
+  end(error?: Error): void;
 }
 
 export interface PushSource {
@@ -43,7 +44,7 @@ export function streamOf(source: PushSource): ReadableStream<Bytes> {
             controller.enqueue(piece);
             return (controller.desiredSize ?? 0) > -streamBuffer;
           },
-          end: () => controller.close(),
+          end: (error) => (error ? controller.error(error) : controller.close()),
         });
       },
       cancel: () => source.cancel(),

@@ -20,6 +20,7 @@ import { tableRepresentation } from '../endpoints/table.ts';
 import { unstoredReaderOf } from '../endpoints/unstored.ts';
 import { watch } from '../endpoints/watch.ts';
 import { create, patch, update, type Written } from '../endpoints/write.ts';
+import { withWatchFaults } from '../faults/watch-faults.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
@@ -209,7 +210,7 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
     name === ''
       ? options.fieldSelector
       : [...options.fieldSelector, { field: 'metadata.name', operator: '=' as const, value: name }];
-  const source = await watch({
+  const events = await watch({
     clock: core.env.clock,
     registry,
     namespace: context.info.namespace,
@@ -219,6 +220,8 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
     signal: context.request.signal,
     pace: core.config.pace ?? ((work) => work()),
   });
+  const { user, info } = context;
+  const source = withWatchFaults(events, () => core.config.faults?.()?.watch(user.name, info));
   if (accept.encoding === 'protobuf')
     return streamResponse(framedEvents(streamOf(source)), `${protobufType};stream=watch`);
   return pushResponse(source, jsonType);

@@ -1,7 +1,7 @@
 // The handler chain: authentication, authorization, dispatch (apiserver/pkg/server/config.go,
 // DefaultBuildHandlerChain).
 //
-// Invariant: it never throws. Every error becomes a Status response.
+// Invariant: every error becomes a Status response. It throws only if an injected fault loses the response.
 
 import { requestTargetError } from '../../api/endpoints/request-target.ts';
 import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
@@ -15,6 +15,7 @@ import { passOnToRemote } from '../apiregistration/aggregator.ts';
 import { anonymous } from '../auth/authenticator.ts';
 import { attributesOf, demand } from '../auth/authorizer.ts';
 import { impersonate } from '../auth/impersonation.ts';
+import { errorOf, loseResponse } from '../faults/request-faults.ts';
 import { detectBackground } from '../request/background.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
@@ -32,7 +33,7 @@ const maxFactLength = 300;
 const invalidEscape = /%(?![0-9a-fA-F]{2})/;
 const controlCharacter = /\p{Cc}/u;
 
-/** Serves one request. Never rejects. */
+/** Serves one request. */
 export async function handle(core: Core, request: Request): Promise<Response> {
   const { env } = core;
   const url = new URL(request.url);
@@ -88,7 +89,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
     setHeader(response, 'x-kubernetes-pf-flowschema-uid', context.flow.schema);
     setHeader(response, 'x-kubernetes-pf-prioritylevel-uid', context.flow.level);
   }
-  return response;
+  return context.losesResponse ? loseResponse(response) : response;
 }
 
 // The total character limit for warnings, and the limit for each once the total is exceeded (filters/warning.go).
@@ -130,6 +131,15 @@ async function serve(core: Core, context: RequestContext): Promise<Response> {
   detectBackground(context);
   context.audit?.authenticated();
   await impersonate(core, context);
+  // The editor's background requests are not the user's, and must not use up a fault.
+  const deciding = context.background ? undefined : core.config.faults?.()?.request(context.user.name, info);
+  const fault = deciding && (await deciding);
+  if (fault) {
+    context.annotations?.set('drydock.dev/injected-fault', fault.fault);
+    const error = errorOf(fault, info);
+    if (error) throw error;
+    context.losesResponse = true;
+  }
   if (!longRunning.has(info.subresource)) context.flow = core.flows.classify(context.user, info);
   if (invalidEscape.test(info.path)) throw newBadRequest(`invalid URL escape in ${JSON.stringify(info.path)}`);
   const misrouted = requestTargetError(request.method, request.url);

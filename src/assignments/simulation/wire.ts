@@ -1,26 +1,28 @@
-// The connection between a controller and the API server, with injected faults: writes fail, lose their response or are
-// delayed, the process dies before or after one, and watches stall, repeat events, break or expire.
+// The connection between a controller and the API server. It adds latency and crashes, and lets a seeded policy inject
+// the API server's own faults (apiserver/faults/) into each write and watch event.
 //
 // Invariants: events keep their order, and none is skipped without a 410. A dead process sends nothing.
 
+import { errorOf, injectedErrors, loseResponse, type RequestFault } from '../../apiserver/faults/request-faults.ts';
+import { type WatchFault, withWatchFaults } from '../../apiserver/faults/watch-faults.ts';
 import { type PushSource, pushSourceOf } from '../../apiserver/request/push.ts';
+import { parseRequestInfo } from '../../apiserver/request/request-info.ts';
+import { errorResponse } from '../../apiserver/request/respond.ts';
 import type { Random } from '../../env/random.ts';
 import type { Simulation } from '../../env/simulated/simulation.ts';
 import { bufferedResponse } from '../../lib/http/buffered-http.ts';
-import { connectionLostError } from '../../lib/http/fetch-errors.ts';
-import { valuesOf } from '../../lib/http/json-lines.ts';
 import { requestOf } from './server.ts';
 
-export type WriteFault = 'crash-before' | 'crash-after' | 'server-error' | 'lost-response' | 'delay' | 'conflict';
+export type WriteFault = RequestFault | { fault: 'crashBefore' } | { fault: 'crashAfter' } | { fault: 'delay' };
 
 /** Decides the fault, if any, of each write and each watch event. */
 export interface FaultPolicy {
   write(incarnation: Incarnation, method: string, path: string): WriteFault | undefined | Promise<undefined>;
-  /** An outage is a stall that also holds up the watches with which the client reconnects. */
+  /** The event arrives after `lag` ms. An outage also holds up the watches with which the client reconnects. */
   watch(
     incarnation: Incarnation,
     path: string,
-  ): { fault: 'stall' | 'outage' | 'repeat' | 'break' | 'expire'; lag: number } | undefined;
+  ): { fault: WatchFault['fault']; lag: number; isOutage?: boolean } | undefined;
 }
 
 type Handler = (request: Request, incarnation: Incarnation) => Promise<Response>;
@@ -42,12 +44,8 @@ const maxWriteDelayMs = 4000;
 const maxLossDetectionMs = 3000;
 const minDeliveryGapMs = 1e-3;
 
+const jsonHeaders = { 'content-type': 'application/json' };
 const never = () => new Promise<never>(() => {});
-const statusOf = (code: number, reason: string) =>
-  JSON.stringify({ kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message: 'injected fault' });
-const respond = (status: number, text: string) =>
-  bufferedResponse(text, { status, headers: { 'content-type': 'application/json' } });
-const expired = new TextEncoder().encode(`{"type":"ERROR","object":${statusOf(410, 'Expired')}}\n`);
 
 export class Wire {
   readonly #simulation: Simulation;
@@ -67,12 +65,14 @@ export class Wire {
     const { method = 'GET' } = init;
     const path = url.slice(url.indexOf('/api')).replace(/\?.*/, '');
     // Events are best effort, and no controller reads them.
-    if (path.includes('/events')) return respond(201, '{}');
+    if (path.includes('/events')) return bufferedResponse('{}', { status: 201, headers: jsonHeaders });
     await this.#wait(requestLatencyMs);
     if (!incarnation.alive) return never();
-    const send = () => this.#handle(requestOf(url, init), incarnation);
-    if (path.includes('/leases') && incarnation.mute) return respond(503, statusOf(503, 'ServiceUnavailable'));
-    const response = await (method === 'GET' ? send() : this.#write(incarnation, method, path, send));
+    if (path.includes('/leases') && incarnation.mute) return errorResponse(injectedErrors[503]());
+    const request = requestOf(url, init);
+    const response = await (method === 'GET'
+      ? this.#handle(request, incarnation)
+      : this.#write(incarnation, request, path));
     const source = pushSourceOf(response);
     // The watch event of a write may arrive before its response.
     await this.#wait(maxResponseLatencyMs * this.#random.next());
@@ -80,66 +80,62 @@ export class Wire {
     return incarnation.alive ? response : never();
   }
 
-  async #write(
-    incarnation: Incarnation,
-    method: string,
-    path: string,
-    send: () => Promise<Response>,
-  ): Promise<Response> {
-    const decided = this.#faults?.write(incarnation, method, path);
-    const fault = decided instanceof Promise ? await decided : decided;
-    if (!fault) return send();
-    if (fault === 'crash-before' || fault === 'crash-after') {
+  async #write(incarnation: Incarnation, request: Request, path: string): Promise<Response> {
+    const send = () => this.#handle(request, incarnation);
+    const decided = this.#faults?.write(incarnation, request.method, path);
+    const injected = decided instanceof Promise ? await decided : decided;
+    if (!injected) return send();
+    if (injected.fault === 'crashBefore' || injected.fault === 'crashAfter') {
       incarnation.die();
-      return fault === 'crash-after' ? send() : never();
+      return injected.fault === 'crashAfter' ? send() : never();
     }
-    if (fault === 'server-error') return respond(500, statusOf(500, 'InternalError'));
-    if (fault === 'conflict') return respond(409, statusOf(409, 'Conflict'));
-    if (fault === 'delay')
+    if (injected.fault === 'delay')
       return this.#wait(maxWriteDelayMs * this.#random.next()).then(() => (incarnation.alive ? send() : never()));
-    // The remaining fault is 'lost-response': the write is applied, but the client gets an error.
-    await send();
+    const error = errorOf(injected, parseRequestInfo(request.method, new URL(request.url)));
+    if (error) return errorResponse(error);
+    const response = await send();
     const failsAtOnce = this.#random.next() < 0.5;
     await this.#wait(failsAtOnce ? 1 : maxLossDetectionMs * this.#random.next());
-    if (!incarnation.alive) return never();
-    throw connectionLostError();
+    return incarnation.alive ? loseResponse(response) : never();
   }
 
-  #watch(incarnation: Incarnation, path: string, source: PushSource): ReadableStream<Uint8Array> {
+  #watchFault(incarnation: Incarnation, path: string): WatchFault | undefined {
+    const injected = this.#faults?.watch(incarnation, path);
+    if (!injected) return undefined;
+    const { fault, lag, isOutage } = injected;
+    if (isOutage) this.#outages.push({ incarnation, path, until: this.#simulation.now() + lag });
+    return { fault, until: this.#wait(lag - watchLatencyMs) };
+  }
+
+  #watch(incarnation: Incarnation, path: string, events: PushSource): ReadableStream<Uint8Array> {
+    const source = withWatchFaults(events, () => {
+      if (incarnation.alive) return this.#watchFault(incarnation, path);
+      source.cancel();
+      return undefined;
+    });
     const outage = this.#outages.findLast((each) => each.incarnation === incarnation && each.path === path);
     let due = outage?.until ?? 0;
-    let open = true;
     let hasReader = true;
-    const later = (lag: number, work: () => void) => {
+    const later = (work: () => void) => {
       const now = this.#simulation.now();
       // Each delivery is due strictly after the previous one, which keeps the events in order.
-      due = Math.max(due + minDeliveryGapMs, now + lag);
+      due = Math.max(due + minDeliveryGapMs, now + watchLatencyMs);
       this.#simulation.after(due - now, () => {
         if (hasReader && incarnation.alive) work();
       });
     };
-    const close = () => {
-      open = false;
-      source.cancel();
-    };
     return new ReadableStream({
-      start: (reader) => {
-        const write = (piece: Uint8Array) => {
-          if (!incarnation.alive) close();
-          if (!open) return true;
-          const { fault, lag = watchLatencyMs } = this.#faults?.watch(incarnation, path) ?? {};
-          if (fault === 'outage') this.#outages.push({ incarnation, path, until: this.#simulation.now() + lag });
-          if (fault === 'break' || fault === 'expire') close();
-          if (fault === 'break') later(lag, () => reader.error(new TypeError('connection lost')));
-          else later(lag, () => reader.enqueue(fault === 'expire' ? expired : piece));
-          if (fault === 'repeat' && valuesOf(piece)?.length === 1) later(lag, () => reader.enqueue(piece));
-          return true;
-        };
-        source.start({ write, end: () => later(watchLatencyMs, () => reader.close()) });
-      },
-      cancel: () => {
+      start: (reader) =>
+        source.start({
+          write(piece) {
+            later(() => reader.enqueue(piece));
+            return true;
+          },
+          end: (error) => later(() => (error ? reader.error(error) : reader.close())),
+        }),
+      cancel() {
         hasReader = false;
-        close();
+        source.cancel();
       },
     });
   }

@@ -43,7 +43,7 @@ function templateOf(version: Version) {
 function runReplicaSetController(world: ScenarioRun, lag: () => number): void {
   const wire = world.wire('component', {
     write: () => undefined,
-    watch: (_, path) => (path.endsWith('/replicasets') ? { fault: 'stall', lag: lag() } : undefined),
+    watch: (_, path) => (path.endsWith('/replicasets') ? { fault: 'stalledWatch', lag: lag() } : undefined),
   });
   const incarnation = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
   const fetch = (input: string, init?: RequestInit) => wire.fetch(incarnation, input, init);

@@ -15,7 +15,7 @@ export function sendPushed(source: PushSource, out: Writable, chunked: boolean):
   out.on('close', () => source.cancel());
   source.start({
     write: (piece) => out.write(chunked ? chunkOf(piece) : piece),
-    end: () => out.end(chunked ? lastChunk : undefined),
+    end: (error) => (error ? out.destroy() : out.end(chunked ? lastChunk : undefined)),
   });
 }
 

@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import { type BridgeWelcome, contextMoved } from '../../cluster/config/bridge-protocol.ts';
 import { openAuthority } from '../../controllers/certificates/authority.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
+import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
 import { HttpClientLink, HttpServerLink } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
 import { expectPrivateFile, needsPosix } from '../../lib/testing/posix.ts';
@@ -68,13 +69,11 @@ function connect(
     socket.on('error', (error) => resolve({ socket, ended: error.message }));
     socket.on('close', (code) => resolve({ socket, ended: String(code) }));
     socket.once('message', (welcome) => {
-      new HttpServerLink(new SocketLink(socket as unknown as Socket), async (request) =>
-        Response.json({
-          user: request.headers.get('authorization') ?? 'the owner',
-          path: new URL(request.url).pathname,
-          sandbox,
-        }),
-      );
+      new HttpServerLink(new SocketLink(socket as unknown as Socket), async (request) => {
+        const path = new URL(request.url).pathname;
+        if (path === '/lost') throw new ResponseLostError();
+        return Response.json({ user: request.headers.get('authorization') ?? 'the owner', path, sandbox });
+      });
       resolve({ socket, context: JSON.parse(String(welcome)).context });
     });
   });
@@ -129,6 +128,12 @@ it("forwards kubectl's requests to the page with their identity", async () => {
   expect((await send('/version')).body['message']).toBe(
     `the sandbox "Home", which this context uses, is not open. Open ${site.url}?cluster=home or, in another sandbox, choose "Use my kubectl here". If you chose "Disconnect", first open the new URL that drydock printed`,
   );
+});
+
+it("drops kubectl's connection if the page loses the response", async () => {
+  await connect(await keyFor());
+  await written();
+  await expect(send('/lost')).rejects.toThrow('socket hang up');
 });
 
 it('keeps its authorized browsers and kubeconfig across restarts', async () => {

@@ -6,6 +6,7 @@ import type { WebSocket } from 'ws';
 import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
+import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
 import { HttpClientLink, textResponse, toFetchArguments } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
 import { failure } from '../gateway/cluster-stream.ts';
@@ -61,7 +62,7 @@ export class TabProxy {
     try {
       return await tab.link.fetch(url, { ...init, headers });
     } catch (error) {
-      if (request.signal.aborted) throw error;
+      if (request.signal.aborted || error instanceof ResponseLostError) throw error;
       return unavailable(request, this.#whyUnavailable());
     }
   };

@@ -3,6 +3,7 @@
 import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
 import { HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
 import { SocketLink } from '../../lib/http/socket-link.ts';
 import type { BridgeClient, Cluster } from '../cluster.ts';
@@ -63,7 +64,7 @@ export class BridgeRequests {
     try {
       return await this.#cluster.fetch(pathname + search, { ...init, headers });
     } catch (error) {
-      if (request.signal.aborted) throw error;
+      if (request.signal.aborted || error instanceof ResponseLostError) throw error;
       const message = `no API server of the cluster in the browser is responding: ${messageOf(error)}`;
       const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message };
       return Response.json({ ...status, reason: 'ServiceUnavailable', code: 503 }, { status: 503 });

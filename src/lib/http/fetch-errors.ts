@@ -10,6 +10,13 @@ export function connectionError(url: string): TypeError {
 
 export const connectionLostError = (): TypeError => new TypeError(`${prefix}: connection lost`);
 
+/** The server has handled the request, and drops the connection instead of responding. A proxy must do the same. */
+export class ResponseLostError extends TypeError {
+  constructor() {
+    super(`${prefix}: connection lost`);
+  }
+}
+
 /** Only the message distinguishes undici's network error from any other TypeError. */
 export const isFetchFailure = (error: unknown): boolean =>
   error instanceof TypeError && error.message.startsWith(prefix);

@@ -4,6 +4,7 @@ import type { Clock } from '../async/clock.ts';
 import { collect, concat, toBytes } from '../encoding/bytes.ts';
 import type { Duplex } from '../socket.ts';
 import { forEachChunk, isStream } from './body.ts';
+import { ResponseLostError } from './fetch-errors.ts';
 import { isTransportField } from './head.ts';
 import { HttpHeaders, type HttpResponse, textResponse } from './message.ts';
 import { HttpServer, type ServerRequest } from './server.ts';
@@ -37,8 +38,9 @@ async function forward(request: ServerRequest, fetch: FetchTarget): Promise<Http
     // The declared length may be that of a body that has since been rewritten.
     const body = stream && method !== 'HEAD' && response.headers.has('content-length') ? await collect(stream) : stream;
     return { status: response.status, headers: new HttpHeaders(response.headers), body };
-  } catch {
+  } catch (error) {
     signal.throwIfAborted();
+    if (error instanceof ResponseLostError) throw error;
     return textResponse(502, '502 Bad Gateway');
   }
 }

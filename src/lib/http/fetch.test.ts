@@ -1,6 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { socketPair } from '../../cri/hollow/hosted/socket.ts';
 import { exchangeHttp } from './fetch-client.ts';
+import { ResponseLostError } from './fetch-errors.ts';
 import { type FetchTarget, serveFetch } from './fetch-server.ts';
 import { at, TestNetwork } from './testing/test-network.ts';
 
@@ -99,6 +100,12 @@ describe('serveFetch', () => {
     await reader.cancel();
     await net.simulation.run(10);
     expect([cancel.mock.calls.length, net.openConnections]).toEqual([1, 0]);
+  });
+
+  test('drops the connection if the response was lost', async () => {
+    const net = await serve(() => Promise.reject(new ResponseLostError()));
+    const duplex = await net.host.dial(at(80).ip, 80);
+    await expect(net.simulation.finish(exchangeHttp(duplex, request))).rejects.toThrow('reset');
   });
 
   test('responds with 502 if the fetch fails', async () => {

@@ -3,7 +3,7 @@
 
 import { messageOf } from '../errors.ts';
 import { BufferedRequest, bufferedResponse, contentOf, headerPairsOf } from './buffered-http.ts';
-import { connectionError, connectionLostError } from './fetch-errors.ts';
+import { connectionError, connectionLostError, ResponseLostError } from './fetch-errors.ts';
 import type { Handler } from './handler.ts';
 import type { Body, Link, LinkMessage } from './link.ts';
 import { BodyReceiver, BodySender } from './link-bodies.ts';
@@ -113,7 +113,8 @@ export class HttpClientLink {
         return;
       case 'end':
         if (message.up) return;
-        exchange.receiver?.end(message.error);
+        if (exchange.receiver) exchange.receiver.end(message.error);
+        else exchange.fail(new ResponseLostError());
         exchange.sender?.cancel();
         this.#finish(message.id);
         return;
@@ -228,6 +229,10 @@ export class HttpServerLink {
     try {
       response = await this.#handler(this.#request(message, exchange));
     } catch (error) {
+      if (error instanceof ResponseLostError) {
+        if (this.#exchanges.delete(id)) this.#link.send({ type: 'end', id, up: false });
+        return;
+      }
       response = textResponse(500, messageOf(error));
     }
     if (!this.#exchanges.has(id)) {

@@ -34,7 +34,7 @@ export type LinkMessage =
     }
   /** A chunk of a streamed body: the request's if `up`, or else the response's. */
   | { type: 'chunk'; id: number; up: boolean; bytes: Uint8Array }
-  /** The end of a body, which is truncated if there is an error. */
+  /** The end of a body, which is truncated if there is an error. Before the response, it means that this is lost. */
   | { type: 'end'; id: number; up: boolean; error?: string }
   /** Acknowledges bytes, for flow control. */
   | { type: 'consumed'; id: number; up: boolean; bytes: number }

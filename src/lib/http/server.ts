@@ -9,6 +9,7 @@ import { messageOf } from '../errors.ts';
 import type { ConnectionInfo, Duplex } from '../socket.ts';
 import { discard, forEachChunk, isStream } from './body.ts';
 import { HttpConnection, resetDuplex } from './connection.ts';
+import { ResponseLostError } from './fetch-errors.ts';
 import {
   contentLength,
   encodeHead,
@@ -166,6 +167,7 @@ export class HttpServer {
         encoded = encode(response);
       } catch (error) {
         if (error === signal.reason) return false;
+        if (error instanceof ResponseLostError) throw error;
         encoded = encode(errorResponse(error, 500));
       }
       await connection.send(encoded.head, encoded.body, encoded.framing, signal);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ResponseLostError } from './fetch-errors.ts';
 import { HttpClientLink, HttpServerLink } from './http-link.ts';
 import type { LinkMessage } from './link.ts';
 import { decodeMessages, encodeMessages, type Socket, SocketLink } from './socket-link.ts';
@@ -35,6 +36,17 @@ function socketPair(): [Socket, Socket] {
   }
   return pair;
 }
+
+it('passes on a lost response, and keeps the link open', async () => {
+  const [near, far] = socketPair();
+  new HttpServerLink(new SocketLink(far), async ({ method }) => {
+    if (method === 'POST') throw new ResponseLostError();
+    return new Response('ok');
+  });
+  const client = new HttpClientLink(new SocketLink(near));
+  await expect(client.fetch('http://a/', { method: 'POST' })).rejects.toThrow(ResponseLostError);
+  expect(await (await client.fetch('http://a/')).text()).toBe('ok');
+});
 
 it('carries HTTP both ways, and ends open exchanges on close', async () => {
   const [near, far] = socketPair();

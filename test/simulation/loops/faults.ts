@@ -3,8 +3,8 @@
 import type { FaultPolicy, Incarnation, WriteFault } from '../../../src/assignments/simulation/wire.ts';
 import { pick, type Random } from '../../../src/env/random.ts';
 
-const writeFaults = ['server-error', 'lost-response', 'delay', 'conflict'] as const;
-const watchFaults = ['stall', 'stall', 'repeat', 'break', 'expire'] as const;
+const writeFaults = ['error', 'lostResponse', 'delay', 'conflict'] as const;
+const watchFaults = ['stalledWatch', 'stalledWatch', 'repeatedEvent', 'brokenWatch', 'expiredWatch'] as const;
 
 export class RandomFaults implements FaultPolicy {
   /** Fault probabilities per write and watch event, and the write numbers at which the writer is killed. */
@@ -22,19 +22,19 @@ export class RandomFaults implements FaultPolicy {
   write(incarnation: Incarnation, method: string, path: string): WriteFault | undefined {
     if (path.includes('/leases')) return undefined;
     const number = this.writes.push(`${method} ${path}`);
-    let fault: WriteFault | undefined;
-    if (this.chances?.killAt.includes(number)) fault = this.#chance(0.5) ? 'crash-after' : 'crash-before';
+    let fault: WriteFault['fault'] | undefined;
+    if (this.chances?.killAt.includes(number)) fault = this.#chance(0.5) ? 'crashAfter' : 'crashBefore';
     else if (this.#chance(this.chances?.write)) fault = pick(this.#random, writeFaults);
     if (!fault || (fault === 'conflict' && method !== 'PUT')) return undefined;
     this.#note(`${fault} ${method} ${path} (${incarnation.name})`);
-    return fault;
+    return { fault };
   }
 
   watch(incarnation: Incarnation, path: string) {
     if (!this.#chance(this.chances?.watch)) return undefined;
     const fault = pick(this.#random, watchFaults);
-    const lag = fault === 'repeat' ? 2 : 6000 * this.#random.next();
-    this.#note(`${fault} the watch of ${path} (${incarnation.name}, ${Math.round(lag)} ms)`);
+    const lag = fault === 'repeatedEvent' ? 2 : 6000 * this.#random.next();
+    this.#note(`${fault} of ${path} (${incarnation.name}, ${Math.round(lag)} ms)`);
     return { fault, lag };
   }
 
