@@ -6,7 +6,7 @@
 import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
 import { DiscoveryCache } from '../client/discovery/discovery-cache.ts';
 import { InformerFactory, newController, newEventRecorder, type RestClient } from '../client/index.ts';
-import { sleep } from '../env/clock.ts';
+import { timeoutSignal } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
 import { type ControllerManagerConfig, defaultConfig } from './config.ts';
 import { controllers, enabledControllers } from './registry.ts';
@@ -52,10 +52,9 @@ export async function startControllerManager(env: Env, options: ControllerManage
     };
     const loops = enabled.map((name) => informers.track(() => controllers[name]!(context)));
     informers.start(signal);
-    await Promise.race([
-      informers.waitForCacheSync(signal),
-      sleep(env.clock, cacheSyncTimeoutMs, signal).catch(() => {}),
-    ]);
+    const timeout = timeoutSignal(env.clock, cacheSyncTimeoutMs, signal);
+    await informers.waitForCacheSync(timeout.signal);
+    timeout.cancel();
     const run = async ([loop, needed]: (typeof loops)[number], own: AbortSignal) => {
       if (await informers.waitForCacheSync(own, needed)) await loop.run(own);
     };

@@ -3,7 +3,7 @@
 
 import type { Cancel, Clock } from '../lib/async/clock.ts';
 
-export { type Cancel, type Clock, sleep, timeoutSignal } from '../lib/async/clock.ts';
+export { type Cancel, type Clock, type HeartbeatClock, sleep, timeoutSignal } from '../lib/async/clock.ts';
 
 /** Calls `callback` every `milliseconds` of cluster time, first after one period, until cancelled. */
 export function every(clock: Clock, milliseconds: number, callback: () => void): Cancel {

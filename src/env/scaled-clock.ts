@@ -4,8 +4,8 @@
 // only when that time comes; a clock step moves no timer at all.
 
 import { type DateStep, skippedMs, type TimeSync } from '../lib/async/date-steps.ts';
-import type { Cancel, Clock } from './clock.ts';
-import { TimerHeap } from './timer-heap.ts';
+import type { Cancel, Clock, HeartbeatClock } from './clock.ts';
+import { TimerHeap, type TimerKind } from './timer-heap.ts';
 
 /** How the clock runs: its time was `cluster` when that of its base clock (ms since the epoch) was `real`. */
 export interface ClockSetting {
@@ -40,6 +40,10 @@ const maxTimeoutMs = 0x7fffffff;
 
 export class ScaledClock implements Clock {
   readonly timeSync: TimeSync;
+  readonly heartbeats: HeartbeatClock = {
+    now: () => this.#monotonic(),
+    after: (milliseconds, callback) => this.#add(milliseconds, callback, 'heartbeat'),
+  };
   readonly #timers = new TimerHeap();
   readonly #stepListeners = new Set<() => void>();
   readonly #maxRate: number;
@@ -83,9 +87,19 @@ export class ScaledClock implements Clock {
     return cluster + (Math.min(baseTime, until) - real) * Math.min(rate, this.#maxRate);
   }
 
+  /** The ms until its next timer that is not a heartbeat, if it has one. */
+  get nextWork(): number | undefined {
+    const due = this.#timers.nextWorkDue;
+    return due === undefined ? undefined : Math.max(0, due - this.#monotonic());
+  }
+
   after(milliseconds: number, callback: () => void): Cancel {
+    return this.#add(milliseconds, callback, 'work');
+  }
+
+  #add(milliseconds: number, callback: () => void, kind: TimerKind): Cancel {
     const due = this.#monotonic() + Math.max(0, milliseconds);
-    const cancel = this.#timers.add(due, callback);
+    const cancel = this.#timers.add(due, callback, kind);
     if (this.#timers.nextDue === due) this.#arm();
     return cancel;
   }

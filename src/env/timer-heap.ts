@@ -1,4 +1,5 @@
 // A heap of timers, ordered by due time and then by creation. Every clock is built on it.
+// Heartbeats are kept apart, so that it knows when the next work is due.
 
 import { fixHeap } from '../lib/heap.ts';
 import type { Cancel } from './clock.ts';
@@ -11,19 +12,72 @@ interface Timer {
 
 const maxCancelledWithoutSweep = 64;
 
+export type TimerKind = 'work' | 'heartbeat';
+
 export class TimerHeap {
-  #timers: Timer[] = [];
+  readonly #work = new Heap();
+  readonly #heartbeats = new Heap();
   #seq = 0;
-  #cancelled = 0;
 
   /** Due time of the next timer, or undefined. */
   get nextDue(): number | undefined {
-    this.#dropCancelledHead();
-    return this.#timers[0]?.due;
+    return this.#earlier().head?.due;
   }
 
-  add(due: number, callback: () => void): Cancel {
-    const timer: Timer = { due, seq: this.#seq++, callback };
+  /** Due time of the next timer that is not a heartbeat, or undefined. */
+  get nextWorkDue(): number | undefined {
+    return this.#work.head?.due;
+  }
+
+  /** Due time of the last timer that is not a heartbeat and is due by `end`, or undefined. */
+  lastWorkDue(end: number): number | undefined {
+    return this.#work.lastDue(end);
+  }
+
+  add(due: number, callback: () => void, kind: TimerKind = 'work'): Cancel {
+    return (kind === 'work' ? this.#work : this.#heartbeats).add({ due, seq: this.#seq++, callback });
+  }
+
+  /** Removes and returns the next timer that is due at `now`, if any. */
+  take(now: number): (() => void) | undefined {
+    return this.#earlier().take(now);
+  }
+
+  postponeHeartbeats(milliseconds: number): void {
+    this.#heartbeats.postpone(milliseconds);
+  }
+
+  clear(): void {
+    this.#work.clear();
+    this.#heartbeats.clear();
+  }
+
+  #earlier(): Heap {
+    const work = this.#work.head;
+    const heartbeat = this.#heartbeats.head;
+    return heartbeat && (!work || isEarlier(heartbeat, work)) ? this.#heartbeats : this.#work;
+  }
+}
+
+class Heap {
+  #timers: Timer[] = [];
+  #cancelled = 0;
+
+  get head(): Timer | undefined {
+    this.#dropCancelledHead();
+    return this.#timers[0];
+  }
+
+  lastDue(end: number): number | undefined {
+    const pending = this.#timers.filter(({ due, callback }) => callback && due <= end);
+    return pending.sort(compare).at(-1)?.due;
+  }
+
+  postpone(milliseconds: number): void {
+    for (const timer of this.#timers) timer.due += milliseconds;
+  }
+
+  add(timer: Timer): Cancel {
     this.#timers.push(timer);
     fixHeap(this.#timers, this.#timers.length - 1, isEarlier);
     return () => {
@@ -35,10 +89,8 @@ export class TimerHeap {
     };
   }
 
-  /** Removes and returns the next timer that is due at `now`, if any. */
   take(now: number): (() => void) | undefined {
-    this.#dropCancelledHead();
-    const head = this.#timers[0];
+    const { head } = this;
     if (!head || head.due > now) return undefined;
     this.#removeHead();
     const callback = head.callback;

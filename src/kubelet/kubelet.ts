@@ -329,7 +329,7 @@ export class Kubelet implements PodSyncer {
       this.probes.trigger(uid);
       this.reporter.setStatus(pod, await this.reporter.makeStatus(pod, fresh, terminal), context);
     }
-    const waits = [result.retryAfter, deadline, refreshAt === undefined ? undefined : refreshAt - env.clock.now()];
+    const waits = [result.retryAfter, deadline];
     if (result.failed && result.retryAfter === undefined) waits.push(retryMs);
     const problem = this.allocations.problem(uid);
     if (problem && problem.reason !== 'Infeasible') waits.push(retryMs);
@@ -337,7 +337,8 @@ export class Kubelet implements PodSyncer {
     return {
       terminal: false,
       postponed: result.failed,
-      ...(next.length > 0 ? { requeueAfterMs: Math.max(1, Math.min(...next)) } : {}),
+      requeueAfterMs: next.length > 0 ? Math.max(1, Math.min(...next)) : undefined,
+      refreshAfterMs: refreshAt === undefined ? undefined : Math.max(1, refreshAt - env.clock.now()),
     };
   }
 

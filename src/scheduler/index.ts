@@ -3,8 +3,8 @@
 import type { ConfigMap, Pod } from '../api/generated/types.ts';
 import { type ComponentOptions, startComponent } from '../client/controller/component.ts';
 import { InformerFactory, newEventRecorder, newSeriesRecorder, pods, type RestClient } from '../client/index.ts';
-import { every } from '../env/clock.ts';
 import type { Env, Running } from '../env/env.ts';
+import { pollEvery } from '../env/heartbeat.ts';
 import { loadModule } from '../env/load-module.ts';
 import type { TraceContext } from '../env/trace.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -136,7 +136,7 @@ async function schedule(
   informers.start(signal);
   if (!(await informers.waitForCacheSync(signal))) return;
 
-  const cancelCleanUp = every(clock, cleanUpIntervalMs, () => {
+  const cleanUp = pollEvery(clock, cleanUpIntervalMs, signal, () => {
     for (const pod of cache.expire()) queue.set(pod);
     queue.flushStale();
   });
@@ -157,6 +157,6 @@ async function schedule(
   try {
     await runScheduler({ env, cache, queue, profileOf, spans, nominator, actions, extenders, images }, signal);
   } finally {
-    cancelCleanUp();
+    cleanUp.cancel();
   }
 }

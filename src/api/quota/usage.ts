@@ -95,11 +95,16 @@ export function usageOf(kind: GroupResource, object: object, now: number): Usage
 }
 
 /** False for a terminal pod, or one past its deletion grace period (its node may be lost). */
-function usesResources({ metadata, status }: Pod, now: number): boolean {
-  if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false;
+function usesResources(pod: Pod, now: number): boolean {
+  if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return false;
+  return now <= (countedUntil(pod) ?? now);
+}
+
+/** The date after which a terminating pod no longer counts, even if it still exists. */
+export function countedUntil({ metadata }: Pick<Pod, 'metadata'>): number | undefined {
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
-  if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return true;
-  return now <= (parseTime(deletionTimestamp) ?? 0) + deletionGracePeriodSeconds * 1000;
+  if (deletionTimestamp === undefined || deletionGracePeriodSeconds === undefined) return undefined;
+  return (parseTime(deletionTimestamp) ?? 0) + deletionGracePeriodSeconds * 1000;
 }
 
 function podUsage(usage: Usage, pod: Pod, now: number): void {

@@ -5,6 +5,7 @@
 
 import type { APIResource, APIResourceList, APIService } from '../../api/generated/types.ts';
 import { type Cancel, rfc3339, timeoutSignal } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { ownContext, updateOwn } from '../bootstrap.ts';
 import type { RemoteApi } from '../discovery/discovery.ts';
@@ -45,7 +46,7 @@ export function keepAvailability(
         await report(core, service, ...condition);
       }),
     );
-    if (services.length > 0 && !isSuperseded()) cancel = core.env.clock.after(pollIntervalMs, settle);
+    if (services.length > 0 && !isSuperseded()) cancel = heartbeatClock(core.env.clock).after(pollIntervalMs, settle);
   }
 
   const keeping = keep(core, { stamp: backendsStamp(core), settle, delay: settleDelayMs });

@@ -4,6 +4,7 @@
 // more than `queueLimit` pending events is terminated.
 
 import type { Clock } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { ByteSink, PushSource } from '../request/push.ts';
 import { asApiError } from '../request/respond.ts';
@@ -105,7 +106,8 @@ export class Watcher implements Listener, EventSink, PushSource {
       this.#following = { settle: () => audience.deliver(), leave: () => audience.leave(this) };
     }
     const seconds = options.timeoutSeconds ?? 0;
-    this.#cancels.push(clock.after(seconds > 0 ? seconds * 1000 : defaultTimeoutMs, () => this.#timedOut()));
+    const timeoutMs = seconds > 0 ? seconds * 1000 : defaultTimeoutMs;
+    this.#cancels.push(heartbeatClock(clock).after(timeoutMs, () => this.#timedOut()));
     if (options.allowWatchBookmarks) this.#scheduleBookmark();
     const abort = () => this.end();
     signal.addEventListener('abort', abort, { once: true });
@@ -123,7 +125,7 @@ export class Watcher implements Listener, EventSink, PushSource {
   #scheduleBookmark(): void {
     let cancel = () => {};
     const next = () => {
-      cancel = this.#environment.clock.after(bookmarkPeriodMs, () => {
+      cancel = heartbeatClock(this.#environment.clock).after(bookmarkPeriodMs, () => {
         if (this.#queue.length === 0) this.mark(false);
         next();
       });

@@ -4,6 +4,7 @@
 
 import { timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 
 const freshMs = 5000;
 const timeoutMs = 10_000;
@@ -32,7 +33,7 @@ export class KubeletSummaries {
     if (!summary) {
       summary = this.#fetchSummary(node);
       this.#byNode.set(node, summary);
-      this.#env.clock.after(freshMs, () => this.#byNode.delete(node));
+      heartbeatClock(this.#env.clock).after(freshMs, () => this.#byNode.delete(node));
     }
     return summary;
   }

@@ -4,6 +4,7 @@
 // Only one API server compacts per interval: they compare-and-swap a key whose version acts as a logical clock.
 
 import { type Clock, sleep } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 
 // Outside /registry/, so it produces no watch events.
@@ -20,7 +21,7 @@ async function run(etcd: EtcdClient, clock: Clock, interval: number, signal: Abo
   let version = 0;
   let revision = 0;
   for (;;) {
-    await sleep(clock, interval, signal).catch(() => {});
+    await sleep(heartbeatClock(clock), interval, signal).catch(() => {});
     if (signal.aborted) return;
     const next = await compactOnce(etcd, version, revision).catch(() => undefined);
     if (next) ({ version, revision } = next);

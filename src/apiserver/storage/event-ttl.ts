@@ -3,7 +3,7 @@
 //
 // Invariants: an update resets the TTL. So does a server restart, just as an etcd restart renews leases.
 
-import { sleep } from '../../env/clock.ts';
+import { Poll } from '../../env/heartbeat.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Store } from './store.ts';
 
@@ -15,21 +15,29 @@ const batchSize = 64;
 
 /** Deletes expired Events until stopped. Failures are retried in the next interval. */
 export function expireEvents(store: Store): { stop(): void } {
-  const stopped = new AbortController();
-  void run(store, stopped.signal);
-  return { stop: () => stopped.abort() };
-}
-
-async function run(store: Store, signal: AbortSignal): Promise<void> {
   const { clock, cache } = store;
+  const stopped = new AbortController();
   const samples: { time: number; revision: number }[] = [];
-  while (!signal.aborted) {
-    samples.push({ time: monotonic(clock), revision: cache.revision });
+  const poll = new Poll(clock, () => void sample());
+  let dueAt = monotonic(clock);
+
+  async function sample(): Promise<void> {
+    // If it fell due during a skip, the revision has not changed since.
+    samples.push({ time: dueAt, revision: cache.revision });
     const lastExpiredIndex = samples.findLastIndex(({ time }) => time <= monotonic(clock) - timeToLiveMs);
     const last = samples.splice(0, lastExpiredIndex + 1).at(-1);
-    if (last) await deleteUpTo(store, last.revision, signal).catch(() => {});
-    await sleep(clock, sampleIntervalMs, signal).catch(() => {});
+    if (last) await deleteUpTo(store, last.revision, stopped.signal).catch(() => {});
+    dueAt = monotonic(clock) + sampleIntervalMs;
+    if (!stopped.signal.aborted) poll.schedule(sampleIntervalMs);
   }
+
+  void sample();
+  return {
+    stop() {
+      stopped.abort();
+      poll.cancel();
+    },
+  };
 }
 
 async function deleteUpTo(store: Store, revision: number, signal: AbortSignal): Promise<void> {

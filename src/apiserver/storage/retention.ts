@@ -6,6 +6,7 @@
 // Invariant: the last `minRetention` ms are retained regardless of size, so that interrupted watches can resume.
 
 import { type Clock, sleep } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
 
@@ -28,7 +29,7 @@ export function startRetention(etcd: EtcdClient, clock: Clock, limits: Retention
   const stopped = new AbortController();
   void (async () => {
     for (;;) {
-      await sleep(clock, sampleInterval, stopped.signal).catch(() => {});
+      await sleep(heartbeatClock(clock), sampleInterval, stopped.signal).catch(() => {});
       if (stopped.signal.aborted) return;
       await sampleAndCompact(etcd, instantOf(clock), limits).catch(() => {});
     }

@@ -102,16 +102,13 @@ describe('a shared informer', () => {
     expect(seen).toEqual(['add a', 'delete a', 'add a']);
   });
 
-  test('delivers cached objects to a late handler, and again on resync', async () => {
+  test('delivers cached objects to a late handler, and does not repeat them', async () => {
     const { simulation, informer } = await setup();
     const seen: string[] = [];
-    informer.addHandler(
-      { onAdd: (object) => seen.push(`add ${object.metadata.name}`), onUpdate: () => seen.push('resync') },
-      { resyncPeriodMs: 30_000 },
-    );
+    informer.addHandler({ onAnyEvent: (object) => seen.push(`add ${object.metadata.name}`) });
     expect(seen).toEqual(['add a']);
     await simulation.run(60_000);
-    expect(seen).toEqual(['add a', 'resync', 'resync']);
+    expect(seen).toEqual(['add a']);
   });
 
   test('there is one informer per resource', async () => {

@@ -7,6 +7,7 @@
 import { storageGenerationHeader } from '../../api/endpoints/storage-prefix.ts';
 import { newExpired } from '../../api/status.ts';
 import { type Clock, every, sleep } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { type Random, randomInt } from '../../env/random.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { KubernetesObject, Resource } from '../resources.ts';
@@ -114,7 +115,8 @@ export class Reflector<T extends KubernetesObject> {
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
-    const { client, clock, random, resource, namespace, sink } = this.#options;
+    const { client, random, resource, namespace, sink } = this.#options;
+    const clock = heartbeatClock(this.#options.clock);
     const ended = new AbortController();
     const either = AbortSignal.any([signal, ended.signal]);
     const startedAt = monotonic(clock);

@@ -1,10 +1,9 @@
 // One cache per resource, shared by all controllers of a process. Upstream: client-go tools/cache SharedIndexInformer.
 //
 // Invariants: the cache is updated before handlers run; handlers receive each object at least once, and its changes in
-// order; an update with an unchanged resourceVersion reaches only handlers with a resync period. Handlers must be quick
+// order; an update with an unchanged resourceVersion reaches no handler. Handlers must be quick
 // and must not throw: they only enqueue keys.
 
-import { every } from '../../env/clock.ts';
 import type { Trace } from '../../env/trace.ts';
 import { apiVersionOf, type KubernetesObject, type Resource } from '../resources.ts';
 import type { WatchEvent } from '../rest/watch-stream.ts';
@@ -23,11 +22,6 @@ export interface EventHandler<T> {
   onAnyEvent?(object: T): void;
 }
 
-export interface HandlerOptions {
-  /** The resync period: onUpdate is called for every object, with the same old and current version. Default: never. */
-  resyncPeriodMs?: number;
-}
-
 export interface InformerOptions<T extends KubernetesObject> extends Omit<ReflectorOptions<T>, 'sink'> {
   trace: Trace;
   /**
@@ -41,11 +35,11 @@ export class SharedInformer<T extends KubernetesObject> {
   readonly resource: Resource<T>;
   readonly #options: InformerOptions<T>;
   readonly #indexer = new Indexer<T>();
-  readonly #handlers = new Set<{ handler: EventHandler<T>; options: HandlerOptions }>();
+  readonly #handlers = new Set<EventHandler<T>>();
   readonly #reflector: Reflector<T>;
   readonly #syncWaiters: (() => void)[] = [];
   #synced = false;
-  #signal: AbortSignal | undefined;
+  #isRunning = false;
 
   constructor(options: InformerOptions<T>) {
     this.#options = options;
@@ -83,7 +77,7 @@ export class SharedInformer<T extends KubernetesObject> {
   }
 
   /** Registers a handler and immediately delivers the cached objects as adds. Returns a function that removes it. */
-  addHandler(callbacks: EventHandler<T>, options: HandlerOptions = {}): () => void {
+  addHandler(callbacks: EventHandler<T>): () => void {
     const { onAnyEvent, onAddOrUpdate = onAnyEvent } = callbacks;
     const handler: EventHandler<T> = {
       onAdd: onAddOrUpdate,
@@ -91,29 +85,16 @@ export class SharedInformer<T extends KubernetesObject> {
       onDelete: onAnyEvent,
       ...callbacks,
     };
-    const entry = { handler, options };
-    this.#handlers.add(entry);
+    this.#handlers.add(handler);
     for (const object of this.#indexer.list()) deliver(() => handler.onAdd?.(object));
-    if (this.#signal) this.#startResync(entry, this.#signal);
-    return () => this.#handlers.delete(entry);
+    return () => this.#handlers.delete(handler);
   }
 
   /** Starts the reflector, and resolves when the signal aborts. Throws if called twice. */
   async run(signal: AbortSignal): Promise<void> {
-    if (this.#signal) throw new Error(`informer for ${this.resource.resource} is running already`);
-    this.#signal = signal;
-    for (const entry of this.#handlers) this.#startResync(entry, signal);
+    if (this.#isRunning) throw new Error(`informer for ${this.resource.resource} is running already`);
+    this.#isRunning = true;
     await this.#reflector.run(signal);
-  }
-
-  #startResync(entry: { handler: EventHandler<T>; options: HandlerOptions }, signal: AbortSignal): void {
-    const period = entry.options.resyncPeriodMs;
-    if (!period || signal.aborted) return;
-    const cancel = every(this.#options.clock, period, () => {
-      if (!this.#handlers.has(entry)) return cancel();
-      for (const object of this.#indexer.list()) deliver(() => entry.handler.onUpdate?.(object, object));
-    });
-    signal.addEventListener('abort', cancel, { once: true });
   }
 
   #replace(items: T[], resourceVersion: string): Promise<void> | undefined {
@@ -174,7 +155,7 @@ export class SharedInformer<T extends KubernetesObject> {
   }
 
   #distribute(call: (handler: EventHandler<T>) => void): void {
-    for (const { handler } of this.#handlers) deliver(() => call(handler));
+    for (const handler of this.#handlers) deliver(() => call(handler));
   }
 }
 

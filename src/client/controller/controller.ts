@@ -11,7 +11,7 @@ import type { Cause, ObjectReference, TraceContext } from '../../env/trace.ts';
 import type { Access } from '../../env/trace-payloads/access.ts';
 import type { ReconcileDetail } from '../../env/trace-payloads/payloads.ts';
 import { isConflict } from '../rest/errors.ts';
-import type { WorkQueue } from '../workqueue/work-queue.ts';
+import type { Requeue, WorkQueue } from '../workqueue/work-queue.ts';
 
 /** What a reconcile records in the trace before it acts. */
 interface Plan extends Access {
@@ -36,8 +36,7 @@ export interface ReconcileContext {
 }
 
 /** A successful reconcile may request a delayed requeue. */
-export interface ReconcileResult {
-  requeueAfterMs?: number | undefined;
+export interface ReconcileResult extends Requeue {
   /**
    * How many objects it examined. In a headless cluster, a large count delays the key's next reconcile to batch events.
    */
@@ -125,7 +124,7 @@ export function newController(options: ControllerOptions): Controller {
     try {
       const result = await reconcile(key, context);
       queue.forget(key);
-      if (result?.requeueAfterMs !== undefined) queue.addAfter(key, result.requeueAfterMs);
+      queue.requeue(key, result ?? {});
       return result?.lookedAt;
     } catch (error) {
       if (signal.aborted) return undefined;

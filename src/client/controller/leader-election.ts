@@ -7,8 +7,9 @@
 
 import type { Lease, LeaseSpec } from '../../api/generated/types.ts';
 import { formatMicroTime } from '../../api/time.ts';
-import { sleep, timeoutSignal } from '../../env/clock.ts';
+import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { ElectionIntent } from '../../env/intent.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { EventRecorder } from '../record/event-recorder.ts';
@@ -60,12 +61,15 @@ export async function runLeaderElection(options: LeaderElectionOptions, signal: 
 class LeaderElector {
   readonly #options: LeaderElectionOptions &
     Required<Pick<LeaderElectionOptions, 'leaseDurationMs' | 'renewDeadlineMs' | 'retryPeriodMs'>>;
+  /** The Lease's durations are measured on it. */
+  readonly #heartbeats: Clock;
   #observed: Lease | undefined;
   #observedAt = 0;
   #reported = '';
 
   constructor(options: LeaderElectionOptions) {
     this.#options = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000, ...options };
+    this.#heartbeats = heartbeatClock(options.env.clock);
   }
 
   /** Whether this candidate held the Lease when it was last observed. */
@@ -77,6 +81,7 @@ class LeaderElector {
   async acquire(signal: AbortSignal): Promise<boolean> {
     const { env, retryPeriodMs } = this.#options;
     while (!signal.aborted) {
+      const startedAt = monotonic(this.#heartbeats);
       if (await this.#attempt(signal)) {
         this.#record('startLeading', 'the lease was free, had run out or was still its own');
         return true;
@@ -84,32 +89,34 @@ class LeaderElector {
       const retryMs = jittered(env.random, retryPeriodMs, jitterFactor);
       const untilExpiryMs = this.#heldFor();
       const waitMs = untilExpiryMs > 0 ? Math.min(retryMs, Math.ceil(untilExpiryMs)) : retryMs;
-      await sleep(env.clock, waitMs, signal).catch(() => {});
+      const isHolderRenewing = untilExpiryMs > 0 && this.#observedAt >= startedAt;
+      await sleep(isHolderRenewing ? this.#heartbeats : env.clock, waitMs, signal).catch(() => {});
     }
     return false;
   }
 
   /** The ms until another holder's Lease expires, as last observed. */
   #heldFor(): number {
-    const { env, identity, leaseDurationMs } = this.#options;
+    const { identity, leaseDurationMs } = this.#options;
     const { holderIdentity, leaseDurationSeconds } = this.#observed?.spec ?? {};
     if (!holderIdentity || holderIdentity === identity) return 0;
     const durationSeconds = leaseDurationSeconds ?? leaseDurationMs / 1000;
-    return this.#observedAt + durationSeconds * 1000 - monotonic(env.clock);
+    return this.#observedAt + durationSeconds * 1000 - monotonic(this.#heartbeats);
   }
 
   /** Renews until the renew deadline passes, another holder is observed or the signal aborts. */
   async renew(signal: AbortSignal): Promise<void> {
     const { env, retryPeriodMs, renewDeadlineMs } = this.#options;
-    let renewedAt = monotonic(env.clock);
+    let renewedAt = monotonic(this.#heartbeats);
+    let renewed = true;
     while (!signal.aborted) {
-      await sleep(env.clock, retryPeriodMs, signal).catch(() => {});
+      await sleep(renewed ? this.#heartbeats : env.clock, retryPeriodMs, signal).catch(() => {});
       if (signal.aborted) return;
-      const left = renewedAt + renewDeadlineMs - monotonic(env.clock);
+      const left = renewedAt + renewDeadlineMs - monotonic(this.#heartbeats);
       if (left <= 0) break;
-      const startedAt = monotonic(env.clock);
+      const startedAt = monotonic(this.#heartbeats);
       const deadline = timeoutSignal(env.clock, left, signal);
-      const renewed = await this.#attempt(deadline.signal);
+      renewed = await this.#attempt(deadline.signal);
       deadline.cancel();
       if (renewed) renewedAt = startedAt;
       else if (!this.isLeader()) break;
@@ -201,9 +208,9 @@ class LeaderElector {
   }
 
   #observe(lease: Lease): void {
-    const { env, onNewLeader } = this.#options;
+    const { onNewLeader } = this.#options;
     this.#observed = lease;
-    this.#observedAt = monotonic(env.clock);
+    this.#observedAt = monotonic(this.#heartbeats);
     const holder = lease.spec.holderIdentity ?? '';
     if (holder === this.#reported) return;
     this.#reported = holder;

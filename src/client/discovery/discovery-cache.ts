@@ -5,6 +5,7 @@
 // lacks an established CRD or an available APIService is refreshed again, with backoff.
 
 import { type Cancel, type Clock, sleep } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import type { InformerFactory } from '../cache/informer-factory.ts';
 import { findCondition } from '../conditions.ts';
@@ -82,9 +83,8 @@ export class DiscoveryCache {
       if (this.#changes > changes) continue;
       const changed = new AbortController();
       this.#wake = () => changed.abort();
-      await sleep(this.#clock, isCurrent ? periodMs : retryMs, AbortSignal.any([signal, changed.signal])).catch(
-        () => {},
-      );
+      const clock = isCurrent ? heartbeatClock(this.#clock) : this.#clock;
+      await sleep(clock, isCurrent ? periodMs : retryMs, AbortSignal.any([signal, changed.signal])).catch(() => {});
       retryMs = isCurrent ? firstRetryMs : Math.min(retryMs * 2, periodMs);
     }
     this.#release(Infinity);

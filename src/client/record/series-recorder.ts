@@ -7,8 +7,8 @@
 
 import type { EventsV1Event, ObjectReference } from '../../api/generated/types.ts';
 import { formatMicroTime } from '../../api/time.ts';
-import { every } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { pollEvery } from '../../env/heartbeat.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { type KubernetesObject, seriesEvents } from '../resources.ts';
 import { isNotFound } from '../rest/errors.ts';
@@ -81,7 +81,7 @@ export function newSeriesRecorder(
     await client.createUnread(seriesEvents, event, { trace });
   }
 
-  const cancel = every(env.clock, finishMs, () => {
+  pollEvery(env.clock, finishMs, signal, () => {
     const now = env.clock.now();
     for (const [key, cached] of known) {
       const { series, eventTime } = cached.event;
@@ -92,7 +92,6 @@ export function newSeriesRecorder(
       if (hasUnwrittenRepeats && (isFinished || isRefreshDue)) write(cached);
     }
   });
-  signal.addEventListener('abort', cancel, { once: true });
 
   return {
     event(regarding, type, reason, action, note, { related, trace } = {}) {

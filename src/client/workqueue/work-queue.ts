@@ -4,7 +4,8 @@
 // queued again only when that is done, so no change is missed and no two workers hold one key. A key's causes
 // accumulate until it is dequeued.
 
-import type { Cancel, Clock } from '../../env/clock.ts';
+import type { Clock } from '../../env/clock.ts';
+import { Poll } from '../../env/heartbeat.ts';
 import type { Cause } from '../../env/trace.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { causeOf, keyOf } from '../cache/keys.ts';
@@ -17,11 +18,26 @@ export interface WorkItem {
   causes: Cause[];
 }
 
+export interface Requeue {
+  requeueAfterMs?: number | undefined;
+  /** Like `requeueAfterMs`, for a reconcile that is expected to change nothing: a heartbeat. */
+  resyncAfterMs?: number | undefined;
+}
+
 export interface WorkQueueOptions {
   clock: Clock;
   rateLimiter?: RateLimiter;
 }
 
+interface Delay {
+  /** In monotonic time. */
+  at: number;
+  timer: Poll;
+  /** It was requested by `addAfter`, so no `requeue` makes it obsolete. */
+  isAwaited: boolean;
+}
+
+const timerCause: Cause = { reason: 'timer' };
 const maxCauses = 32;
 /** Dequeued keys are dropped from the array once they exceed this number and fill more than half of it. */
 const compactionThreshold = 1024;
@@ -33,7 +49,7 @@ export class WorkQueue {
   readonly #dirty = new Map<string, Cause[]>();
   readonly #processing = new Set<string>();
   readonly #waiters: ((item: WorkItem | undefined) => void)[] = [];
-  readonly #delayed = new Map<string, { at: number; cancel: Cancel }>();
+  readonly #delayed = new Map<string, Delay>();
   #head = 0;
   #shuttingDown = false;
 
@@ -64,7 +80,21 @@ export class WorkQueue {
   readonly addObject = (object: KubernetesObject): void => this.add(keyOf(object), causeOf(object));
 
   /** Adds after a delay. If a key has several delays, the earliest applies. */
-  addAfter(key: string, milliseconds: number, cause: Cause = { reason: 'timer' }): void {
+  addAfter(key: string, milliseconds: number, cause = timerCause): void {
+    this.#delay(key, milliseconds, cause);
+    const waiting = this.#delayed.get(key);
+    if (waiting && milliseconds > 0) waiting.isAwaited = true;
+  }
+
+  /** Sets what a key waits for now. A delay from an earlier call or a retry still ends, but as a heartbeat. */
+  requeue(key: string, { requeueAfterMs, resyncAfterMs }: Requeue): void {
+    const milliseconds = requeueAfterMs ?? resyncAfterMs;
+    if (milliseconds !== undefined) this.#delay(key, milliseconds, timerCause);
+    const waiting = this.#delayed.get(key);
+    waiting?.timer.setPending(waiting.isAwaited || requeueAfterMs !== undefined);
+  }
+
+  #delay(key: string, milliseconds: number, cause: Cause): void {
     if (this.#shuttingDown) return;
     if (milliseconds <= 0) {
       this.add(key, cause);
@@ -72,18 +102,23 @@ export class WorkQueue {
     }
     const at = monotonic(this.#clock) + milliseconds;
     const waiting = this.#delayed.get(key);
-    if (waiting && waiting.at <= at) return;
-    waiting?.cancel();
-    const cancel = this.#clock.after(milliseconds, () => {
+    if (waiting && waiting.at <= at) {
+      waiting.timer.setPending(true);
+      return;
+    }
+    waiting?.timer.cancel();
+    const timer = new Poll(this.#clock, () => {
       this.#delayed.delete(key);
       this.add(key, cause);
     });
-    this.#delayed.set(key, { at, cancel });
+    timer.setPending(true);
+    timer.schedule(milliseconds);
+    this.#delayed.set(key, { at, timer, isAwaited: waiting?.isAwaited ?? false });
   }
 
   /** Adds after the rate limiter's delay, for a key whose reconcile failed. */
   addRateLimited(key: string, cause: Cause = { reason: 'retry' }): void {
-    this.addAfter(key, this.#rateLimiter.when(key), cause);
+    this.#delay(key, this.#rateLimiter.when(key), cause);
   }
 
   /** Resets a key's backoff. Does not remove it from the queue. */
@@ -116,7 +151,7 @@ export class WorkQueue {
   /** Rejects new keys. Workers still receive those already queued. Idempotent. */
   shutDown(): void {
     this.#shuttingDown = true;
-    for (const { cancel } of this.#delayed.values()) cancel();
+    for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
     for (const resolve of this.#waiters.splice(0)) resolve(undefined);
   }

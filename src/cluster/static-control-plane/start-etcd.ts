@@ -3,6 +3,7 @@
 import { every } from '../../env/clock.ts';
 import type { Disk } from '../../env/disk.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
 import { membersIn, restoreBackup } from '../../etcd/server/backup.ts';
 import { activeBlob, activeInterval } from '../../etcd/server/storage.ts';
@@ -44,7 +45,7 @@ export async function startInDirectory(
 
   // Records when the data was last in use. This polls, because the date can jump.
   let markedAt = 0;
-  every(env.clock, activityPollMs, () => {
+  every(heartbeatClock(env.clock), activityPollMs, () => {
     const { halted, replica } = member.server;
     if (halted || !replica?.raft.leader) return;
     // A blank directory may be a mistyped path, and must not displace real data.

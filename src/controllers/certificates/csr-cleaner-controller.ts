@@ -3,7 +3,7 @@
 import type { CertificateSigningRequest } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { isNotFound, keyOf } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
+import { pollEvery } from '../../env/heartbeat.ts';
 import type { InitController } from '../shared/context.ts';
 import { expiryOf } from './decode.ts';
 import { requests } from './requests.ts';
@@ -50,13 +50,13 @@ export const initCsrCleanerController: InitController = ({ env, client, onError 
   }
 
   return {
-    async run(signal) {
-      while (!signal.aborted) {
-        await clean(signal).catch((error) => {
+    run(signal) {
+      const attempt = () =>
+        clean(signal).catch((error) => {
           if (!signal.aborted) report('list', error);
         });
-        await sleep(env.clock, pollingMs, signal).catch(() => {});
-      }
+      pollEvery(env.clock, pollingMs, signal, attempt);
+      return attempt();
     },
   };
 };

@@ -67,8 +67,7 @@ export const initDisruptionController: InitController = (controllerContext) => {
       const message = `Pod "${namespace}"/"${podName}" matches multiple PodDisruptionBudgets.  Chose "${chosen}" arbitrarily.`;
       recorder.event(pod, 'Warning', 'MultiplePodDisruptionBudgets', message);
     }
-    const wait = untilStale(pod);
-    if (wait !== undefined) staleQueue.addAfter(keyOf(pod), wait);
+    staleQueue.requeue(keyOf(pod), { requeueAfterMs: untilStale(pod) });
   }
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {

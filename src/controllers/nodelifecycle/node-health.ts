@@ -6,14 +6,16 @@
 import type { Lease, Node, NodeCondition } from '../../api/generated/types.ts';
 import { parseTime } from '../../api/time.ts';
 import { findCondition } from '../../client/conditions.ts';
-import { type DateSource, monotonic, since } from '../../lib/async/date-steps.ts';
+import type { Clock } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
+import { monotonic, since } from '../../lib/async/date-steps.ts';
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
 interface Heartbeat {
   status: string;
   renewTime: string;
-  /** When a change to either was last observed, in monotonic time. */
+  /** When a change to either was last observed, on the clock of heartbeats. */
   at: number;
 }
 
@@ -24,8 +26,8 @@ export class NodeHealth {
   readonly #heartbeats = new Map<string, Heartbeat>();
 
   /** Records the node's current state. Returns the ms since its last heartbeat. */
-  observe(node: Node, lease: Lease | undefined, clock: DateSource): number {
-    const now = monotonic(clock);
+  observe(node: Node, lease: Lease | undefined, clock: Clock): number {
+    const now = monotonic(heartbeatClock(clock));
     const { name } = node.metadata;
     const status = statusFingerprint(node);
     const renewTime = lease?.spec.renewTime ?? '';

@@ -16,7 +16,8 @@ import {
   referenceTo,
   WorkQueue,
 } from '../../client/index.ts';
-import { every, rfc3339 } from '../../env/clock.ts';
+import { rfc3339 } from '../../env/clock.ts';
+import { type Poll, pollEvery } from '../../env/heartbeat.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { InitController } from '../shared/context.ts';
 import { isPodReady } from '../shared/pods.ts';
@@ -27,6 +28,8 @@ import { Zones } from './zones.ts';
 export const podsByNode = 'nodeName';
 export const nodeNameIndex = (pod: Pod): readonly string[] => (pod.spec.nodeName ? [pod.spec.nodeName] : []);
 const leaseNamespace = 'kube-node-lease';
+/** A kubelet renews its Lease every 10 s. After this long a silence, the grace period may run out. */
+const overdueMs = 12_000;
 
 export const initNodeLifecycleController: InitController = (controllerContext) => {
   const { env, client, informers, config } = controllerContext;
@@ -38,6 +41,21 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
   podInformer.addIndex(podsByNode, nodeNameIndex);
   const health = new NodeHealth();
   const zones = new Zones();
+  /** The nodes that a later monitor period may change, with the reason. */
+  const pending = new Map<string, 'no lease' | 'deadline'>();
+  let monitor: Poll | undefined;
+
+  function setPending(name: string, reason: 'no lease' | 'deadline' | undefined): void {
+    if (reason) pending.set(name, reason);
+    else pending.delete(name);
+    monitor?.setPending(pending.size > 0);
+  }
+
+  leaseInformer.addHandler({
+    onAdd({ metadata: { name } }) {
+      if (pending.get(name) === 'no lease') setPending(name, undefined);
+    },
+  });
 
   nodeInformer.addHandler({
     onAdd(node) {
@@ -49,6 +67,7 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     onDelete(node) {
       const { name } = node.metadata;
       health.forget(name);
+      setPending(name, zones.isOutdated(name, undefined) ? 'deadline' : undefined);
       recorder.event(node, 'Normal', 'RemovingNode', `Node ${name} event: Removing Node ${name} from Controller`);
     },
   });
@@ -61,6 +80,10 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     const grace = before ? config.nodeMonitorGracePeriodMs : config.nodeStartupGracePeriodMs;
     if (silentMs >= grace) node = await markUnknown(node, silentMs, context);
     const ready = findCondition(node.status?.conditions, 'Ready')?.status;
+    const isOverdue = ready !== 'Unknown' && silentMs > overdueMs;
+    const lacksLease = ready !== 'Unknown' && !leaseInformer.lister.get(leaseNamespace, key);
+    if (isOverdue || zones.isOutdated(key, ready === 'True')) setPending(key, 'deadline');
+    else setPending(key, lacksLease ? 'no lease' : undefined);
     if (ready === undefined) {
       // A node that never posted a status counts as healthy during its startup grace period.
       await taint(node, 'True', context);
@@ -118,6 +141,7 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
     // Only adding a NoExecute taint is rate-limited.
     const addsTaint = withNoExecute.length > taints.length;
     if (!addsTaint || zones.takeTurn(node, monotonic(env.clock))) taints = withNoExecute;
+    else if (zones.evicts(node)) setPending(node.metadata.name, 'deadline');
     if (sameTaints(old, taints)) return;
     await context.plan({
       subject: referenceTo(node),
@@ -137,12 +161,13 @@ export const initNodeLifecycleController: InitController = (controllerContext) =
   });
   return {
     async run(signal) {
-      const cancel = every(env.clock, config.nodeMonitorPeriodMs, () => {
+      monitor = pollEvery(env.clock, config.nodeMonitorPeriodMs, signal, () => {
         const all = nodeInformer.lister.list();
         zones.observe(all);
+        for (const name of pending.keys()) if (!nodeInformer.lister.getByKey(name)) setPending(name, undefined);
         for (const node of all) queue.add(keyOf(node), { reason: 'monitor period' });
       });
-      signal.addEventListener('abort', cancel, { once: true });
+      monitor.setPending(pending.size > 0);
       await controller.run(signal);
     },
   };

@@ -38,30 +38,49 @@ export function intervalOf({ ready, notReady }: Zone): number {
 
 export class Zones {
   #zones = new Map<string, Zone>();
+  /** By node name. */
+  #isReady = new Map<string, boolean>();
+  #hasUnready = false;
   readonly #lastEviction = new Map<string, number>();
 
   observe(nodes: readonly Node[]): void {
     this.#zones = new Map();
+    this.#isReady = new Map();
     for (const node of nodes) {
       const key = zoneOf(node);
       const zone = getOrInsert(this.#zones, key, () => ({ ready: 0, notReady: 0 }));
-      if (findCondition(node.status?.conditions, 'Ready')?.status === 'True') zone.ready++;
+      const isReady = findCondition(node.status?.conditions, 'Ready')?.status === 'True';
+      this.#isReady.set(node.metadata.name, isReady);
+      if (isReady) zone.ready++;
       else zone.notReady++;
     }
+    this.#hasUnready = [...this.#zones.values()].some(({ notReady }) => notReady > 0);
+  }
+
+  /** Whether observing a node's present state (undefined: deleted) may change which nodes are tainted. */
+  isOutdated(name: string, isReady: boolean | undefined): boolean {
+    return this.#isReady.get(name) !== isReady && (this.#hasUnready || isReady === false);
   }
 
   get allAreGone(): boolean {
     return this.#zones.size > 0 && [...this.#zones.values()].every(({ ready }) => ready === 0);
   }
 
+  /** False while evictions are suspended in the node's zone. */
+  evicts(node: Node): boolean {
+    return !this.allAreGone && this.#intervalIn(zoneOf(node)) !== Number.POSITIVE_INFINITY;
+  }
+
+  #intervalIn(zone: string): number {
+    return intervalOf(this.#zones.get(zone) ?? { ready: 0, notReady: 0 });
+  }
+
   /** Returns whether the zone's rate limit allows an eviction now, and if so consumes it. */
   takeTurn(node: Node, now: number): boolean {
-    if (this.allAreGone) return false;
+    if (!this.evicts(node)) return false;
     const key = zoneOf(node);
-    const interval = intervalOf(this.#zones.get(key) ?? { ready: 0, notReady: 0 });
-    if (interval === Number.POSITIVE_INFINITY) return false;
     const lastEviction = this.#lastEviction.get(key);
-    if (lastEviction !== undefined && now < lastEviction + interval) return false;
+    if (lastEviction !== undefined && now < lastEviction + this.#intervalIn(key)) return false;
     this.#lastEviction.set(key, now);
     return true;
   }

@@ -21,7 +21,7 @@ import { provision } from './provision.ts';
 import type { BinderParts, BinderStore } from './store.ts';
 
 /** Pending PVCs are requeued periodically, so that the Event explaining the wait does not expire. */
-const repeatEvents: ReconcileResult = { requeueAfterMs: 300_000 };
+const repeatEvents: ReconcileResult = { resyncAfterMs: 300_000 };
 
 export async function syncClaim(
   parts: BinderParts,

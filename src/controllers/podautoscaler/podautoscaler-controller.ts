@@ -62,6 +62,14 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
       selectors.delete(keyOf(hpa));
     },
   });
+  /** When a pod last changed, in monotonic time. Its metrics may take a period to show it. */
+  let podChangedAt = Number.NEGATIVE_INFINITY;
+  podInformer.addHandler({
+    onAnyEvent({ metadata }) {
+      podChangedAt = monotonic(env.clock);
+      for (const hpa of autoscalers.lister.list(metadata.namespace)) enqueueAfterSyncPeriod(hpa);
+    },
+  });
 
   async function reconcile(key: string, context: ReconcileContext): Promise<ReconcileResult> {
     const cached = autoscalers.lister.getByKey(key);
@@ -72,11 +80,15 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
     } catch (error) {
       if (!(error instanceof ReconcileAborted)) controllerContext.onError(name)(key, error);
     }
-    return { requeueAfterMs: config.hpaSyncPeriodMs };
+    const period = config.hpaSyncPeriodMs;
+    const isSteady = !reconciliation.isDelayed && monotonic(env.clock) - podChangedAt > period;
+    return isSteady ? { resyncAfterMs: period } : { requeueAfterMs: period };
   }
 
   /** One reconcile of an HPA. */
   class Reconciliation {
+    /** Whether it would scale later, even if the metrics stay the same. */
+    isDelayed = false;
     readonly #hpa: V2HorizontalPodAutoscaler;
     readonly #context: ReconcileContext;
     readonly #key: string;
@@ -124,8 +136,10 @@ export const initPodAutoscalerController: InitController = (controllerContext) =
         this.#setCondition('AbleToScale', true, limited.able);
         this.#setCondition('ScalingLimited', limited.isLimited, limited.limit);
         desired = limited.replicas;
+        this.isDelayed = desired !== Math.min(Math.max(highest.replicas, min), spec.maxReplicas);
       }
       if (desired === current) return this.#writeStatus(current, current, status);
+      this.isDelayed = true;
       await this.#rescale(resource, scale, desired, why, status);
       history.scaled(current, desired, this.#monotonic);
       return this.#writeStatus(current, desired, status, { rescaled: true });

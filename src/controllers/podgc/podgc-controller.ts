@@ -6,7 +6,8 @@ import type { Node, Pod, PodCondition } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { findCondition, setCondition } from '../../client/conditions.ts';
 import { ignoreNotFound, isConflict, isNotFound, keyOf, nodes, pods, referenceTo } from '../../client/index.ts';
-import { every, rfc3339 } from '../../env/clock.ts';
+import { rfc3339 } from '../../env/clock.ts';
+import { type Poll, pollEvery } from '../../env/heartbeat.ts';
 import type { DeleteReason } from '../../env/intent.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { nodeNameIndex, podsByNode } from '../nodelifecycle/nodelifecycle-controller.ts';
@@ -39,13 +40,41 @@ export const initPodGcController: InitController = ({ env, client, informers, co
   const report = onError('pod-garbage-collector-controller');
   /** When each missing node was first noticed, by name. */
   const missing = new Map<string, number>();
+  let poll: Poll | undefined;
+
+  /** Whether a check would delete the pod, now or after the quarantine. */
+  function isGarbage({ metadata, spec: { nodeName } }: Pod): boolean {
+    if (!nodeName) return metadata.deletionTimestamp !== undefined;
+    const node = nodeInformer.lister.getByKey(nodeName);
+    return !node || (metadata.deletionTimestamp !== undefined && isOutOfService(node));
+  }
+
+  function hasGarbage(): boolean {
+    const all = podInformer.lister.list();
+    return all.some(isGarbage) || excessOf(all).length > 0;
+  }
+
+  /** The terminated pods beyond the threshold. */
+  function excessOf(all: readonly Pod[]): Pod[] {
+    const threshold = config.terminatedPodGcThreshold;
+    const ended = all.filter((pod) => isPodTerminal(pod) && !pod.metadata.deletionTimestamp);
+    return threshold > 0 && ended.length > threshold ? ended.sort(evictedThenOldest).slice(0, -threshold) : [];
+  }
+
+  podInformer.addHandler({
+    onAddOrUpdate(pod) {
+      if (isGarbage(pod)) poll?.setPending(true);
+    },
+  });
+  nodeInformer.addHandler({
+    onAnyEvent({ metadata }) {
+      if (podInformer.lister.byIndex(podsByNode, metadata.name).some(isGarbage)) poll?.setPending(true);
+    },
+  });
 
   async function collect(): Promise<void> {
     const all = podInformer.lister.list();
-    const ended = all.filter((pod) => isPodTerminal(pod) && !pod.metadata.deletionTimestamp).sort(evictedThenOldest);
-    const excess = ended.length - config.terminatedPodGcThreshold;
-    if (config.terminatedPodGcThreshold > 0 && excess > 0)
-      for (const pod of ended.slice(0, excess)) await attempt(pod, remove(pod, 'TooManyTerminatedPods'));
+    for (const pod of excessOf(all)) await attempt(pod, remove(pod, 'TooManyTerminatedPods'));
     for (const pod of all) {
       if (pod.metadata.deletionTimestamp && isOutOfService(nodeInformer.lister.getByKey(pod.spec.nodeName ?? '')))
         await attempt(pod, failAndRemove(pod, 'NodeOutOfService'));
@@ -123,21 +152,19 @@ export const initPodGcController: InitController = ({ env, client, informers, co
     run: (signal) =>
       new Promise((resolve) => {
         let busy = false;
-        const cancel = every(env.clock, checkPeriodMs, () => {
+        poll = pollEvery(env.clock, checkPeriodMs, signal, () => {
           if (busy) return;
           busy = true;
           void collect()
             .catch((error) => report('pods', error))
             .finally(() => {
               busy = false;
+              poll?.setPending(hasGarbage());
             });
         });
-        const stop = () => {
-          cancel();
-          resolve();
-        };
-        if (signal.aborted) stop();
-        signal.addEventListener('abort', stop, { once: true });
+        poll.setPending(hasGarbage());
+        if (signal.aborted) resolve();
+        signal.addEventListener('abort', () => resolve(), { once: true });
       }),
   };
 };

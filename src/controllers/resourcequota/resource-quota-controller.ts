@@ -7,7 +7,7 @@
 import type { PersistentVolumeClaim, Pod, ResourceQuota } from '../../api/generated/types.ts';
 import { compareQuantity, formatQuantity, parseQuantity } from '../../api/quantity.ts';
 import { inScope } from '../../api/quota/scopes.ts';
-import { countedKind, namesOf, sameUsage, totalUsage, usageOf } from '../../api/quota/usage.ts';
+import { countedKind, countedUntil, namesOf, sameUsage, totalUsage, usageOf } from '../../api/quota/usage.ts';
 import type { GroupResource } from '../../api/status.ts';
 import { semanticEqual } from '../../client/equality.ts';
 import {
@@ -16,6 +16,7 @@ import {
   isNotFound,
   type KubernetesObject,
   keyOf,
+  pods,
   type ReconcileContext,
   type ReconcileResult,
   type Resource,
@@ -23,8 +24,10 @@ import {
   resourceQuotas,
   WorkQueue,
 } from '../../client/index.ts';
+import { type Poll, pollEvery } from '../../env/heartbeat.ts';
 import type { Cause } from '../../env/trace.ts';
 import type { InitController } from '../shared/context.ts';
+import { soonest } from '../shared/soonest.ts';
 import { CountedResources, idOf, isMeasured } from './counted-resources.ts';
 
 const name = 'resourcequota-controller';
@@ -64,39 +67,51 @@ export const initResourceQuotaController: InitController = ({
     queue.add(keyOf(quota), cause);
   };
 
-  quotaInformer.addHandler(
-    {
-      onAdd: (quota) => recount(quota, causeOf(quota)),
-      onUpdate(old, quota) {
-        // On resync, old and new are the same object. Status changes come from admission or this controller.
-        if (old === quota) recount(quota, { reason: 'resync' });
-        else if (!semanticEqual(old.spec?.hard, quota.spec?.hard)) recount(quota, causeOf(quota));
-      },
-      onDelete(quota) {
-        mayLowerUsage.delete(keyOf(quota));
-        queue.addObject(quota);
-      },
+  /** The last count of each quota, and the quotas whose status differs from it, which the next resync corrects. */
+  const counts = new Map<string, Record<string, string>>();
+  const overcharged = new Set<string>();
+  let resync: Poll | undefined;
+
+  function compareWithCount(key: string): void {
+    const used = quotaInformer.lister.getByKey(key)?.status?.used;
+    if (used && !sameAmounts(used, counts.get(key) ?? used)) overcharged.add(key);
+    else overcharged.delete(key);
+    resync?.setPending(overcharged.size > 0);
+  }
+
+  quotaInformer.addHandler({
+    onAdd: (quota) => recount(quota, causeOf(quota)),
+    onUpdate(old, quota) {
+      // Status changes come from admission or this controller.
+      if (!semanticEqual(old.spec?.hard, quota.spec?.hard)) recount(quota, causeOf(quota));
+      compareWithCount(keyOf(quota));
     },
-    { resyncPeriodMs: resyncMs },
-  );
+    onDelete(quota) {
+      mayLowerUsage.delete(keyOf(quota));
+      counts.delete(keyOf(quota));
+      compareWithCount(keyOf(quota));
+      queue.addObject(quota);
+    },
+  });
 
   /** Enqueues the quotas in the object's namespace that limit its kind. */
-  function enqueue(kind: GroupResource, object: KubernetesObject, { isCreated = false } = {}): void {
+  function enqueue(kind: GroupResource, object: KubernetesObject, { mayOnlyRise = false } = {}): void {
     for (const quota of quotaInformer.lister.list(object.metadata.namespace)) {
       if (namesOf(kind, hardNames(quota)).length === 0) continue;
-      if (isCreated) queue.addAfter(keyOf(quota), settleMs, causeOf(object));
+      if (mayOnlyRise) queue.addAfter(keyOf(quota), settleMs, causeOf(object));
       else recount(quota, causeOf(object));
     }
   }
 
   function handlerFor(of: Resource): EventHandler<KubernetesObject> {
     return {
-      onAdd: (object) => enqueue(of, object, { isCreated: true }),
+      onAdd: (object) => enqueue(of, object, { mayOnlyRise: true }),
       onUpdate(old, object) {
         if (!isMeasured(of)) return;
         const now = env.clock.now();
         if (!sameUsage(usageOf(of, old, now), usageOf(of, object, now)) || changesScope(of, old, object))
           enqueue(of, object);
+        else if (countedUntil(old) !== countedUntil(object)) enqueue(of, object, { mayOnlyRise: true });
       },
       onDelete: (object) => enqueue(of, object),
     };
@@ -115,13 +130,24 @@ export const initResourceQuotaController: InitController = ({
       if (mayFall) mayLowerUsage.add(key);
       throw error;
     }
-    return {};
+    return { requeueAfterMs: await untilPodExpires(quota, context) };
+  }
+
+  /** The ms until the next terminating pod stops counting. No event marks that moment. */
+  async function untilPodExpires(quota: ResourceQuota, { signal }: ReconcileContext): Promise<number | undefined> {
+    if (!kindsOf(quota).has(idOf(pods))) return undefined;
+    const all = (await counted.objects(pods, quota.metadata.namespace ?? '', signal)) ?? [];
+    const now = env.clock.now();
+    const waits = all.map((pod) => (countedUntil(pod) ?? 0) + 1 - now);
+    return soonest(waits.filter((wait) => wait > 0));
   }
 
   async function sync(quota: ResourceQuota, mayFall: boolean, context: ReconcileContext): Promise<void> {
     const { status } = quota;
     const hard = quota.spec?.hard ?? {};
     const amounts = await count(quota, context);
+    counts.set(keyOf(quota), amounts);
+    compareWithCount(keyOf(quota));
     const used = mayFall ? amounts : atLeast(amounts, status?.used);
     if (status?.hard && semanticEqual(hard, status.hard) && sameAmounts(used, status.used ?? {})) return;
     await context.plan({
@@ -160,7 +186,15 @@ export const initResourceQuotaController: InitController = ({
     }
   });
 
-  return controller(name, { queue, reconcile, workers: config.workers });
+  const workers = controller(name, { queue, reconcile, workers: config.workers });
+  return {
+    run(signal) {
+      resync = pollEvery(env.clock, resyncMs, signal, () => {
+        for (const quota of quotaInformer.lister.list()) recount(quota, { reason: 'resync' });
+      });
+      return workers.run(signal);
+    },
+  };
 };
 
 /** Whether an update can move an object into a quota's scopes or out of them. */

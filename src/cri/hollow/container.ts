@@ -27,6 +27,10 @@ export interface Container {
   timing?: ContainerTiming | undefined;
   /** Shared by the hosted programs that exec runs in it. */
   execHost?: ContainerHost;
+  /** Whether a probe, a hook or a user has run a command in it. */
+  hasRunExec?: boolean;
+  /** Ends the wait for its probes to notice a change. */
+  cancelExpectation?: Cancel;
   /** Sends SIGTERM to the running program. */
   terminate?: () => void;
   startOptions?: cri.StartOptions | undefined;

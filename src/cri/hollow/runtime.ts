@@ -451,6 +451,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     if (container.status.state === 'exited') return;
     container.timer?.();
     container.timer = undefined;
+    container.cancelExpectation?.();
     const { status } = container;
     status.state = 'exited';
     status.exitCode = exitCode;

@@ -6,6 +6,7 @@
 import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
 import { parseDuration } from '../../api/time.ts';
 import type { Clock } from '../../env/clock.ts';
+import { expectWork } from '../../env/heartbeat.ts';
 import type { ContainerConfig, StartOptions } from '../runtime.ts';
 import type { Container, ContainerTiming } from './container.ts';
 import type { Sandbox } from './hosting.ts';
@@ -64,8 +65,13 @@ export class TimedRunner {
 
   #exitAfterShutdown(container: Container, { shutdownMs }: ContainerTiming): void {
     const { clock, end } = this.#parts;
-    if (shutdownMs === 0) end(container, 0);
-    else container.timer = clock.after(shutdownMs, () => end(container, 0));
+    if (shutdownMs === 0) {
+      end(container, 0);
+      return;
+    }
+    container.timer = clock.after(shutdownMs, () => end(container, 0));
+    // Its probes begin to fail.
+    container.cancelExpectation = expectWork(clock);
   }
 
   #setPhase(container: Container, timing: ContainerTiming, phase: ContainerTiming['phase']): void {

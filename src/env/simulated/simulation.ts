@@ -7,13 +7,17 @@
 // between.
 //
 // Virtual time never stops, so the network and disks work during a pause. Cluster time and the clocks of processes do.
+//
+// `fastForward` and `runUntilIdle` skip the stretches in which only heartbeats are due. Heartbeats and their watchdogs
+// run on a time that stands still during a skip, so none of them finds that another is late.
 
 import { type DateStep, type TimeSync, withStep } from '../../lib/async/date-steps.ts';
-import type { Cancel, Clock } from '../clock.ts';
+import type { Cancel, Clock, HeartbeatClock } from '../clock.ts';
 import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { withDiskFullFault } from '../full-disk.ts';
+import { expectWork, noticeMs } from '../heartbeat.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
@@ -45,12 +49,25 @@ interface Process {
   trace: ProcessTrace;
   alive: boolean;
   time: SimulatedClock;
+  heartbeatTime: SimulatedClock;
   faults: ProcessFaults;
 }
 
 const noDisk = (): never => {
   throw new Error('this simulation was given no disks (SimulationOptions.disk)');
 };
+
+export interface IdleOptions {
+  /** Work that is due more than this many ms from now is not waited for. Default: all work is. */
+  horizon?: number | undefined;
+  /** The most virtual time to run, in ms. */
+  limit: number;
+  /** Ends the run early. It is checked after every event. */
+  until?: (() => boolean) | undefined;
+}
+
+/** The end of an idle stretch is not skipped. Every Lease is renewed in this time, and so has not expired by its date. */
+const catchUpMs = 11_000;
 
 export class VirtualTimeoutError extends Error {}
 
@@ -61,6 +78,11 @@ export class Simulation {
   readonly timeSync = this.#timeSyncWhile(() => true);
   /** Virtual time without date steps. */
   readonly #base: Clock = { now: () => this.#now, after: (ms, callback) => this.after(ms, callback) };
+  /** Likewise, but without the skips. */
+  readonly #heartbeatBase: Clock = {
+    now: () => this.#now - this.#idleSkipped,
+    after: (ms, callback) => this.#events.add(this.#now + Math.max(0, ms), callback, 'heartbeat'),
+  };
   readonly #clusterTime = new SimulatedClock(this.#base);
   /** Cluster time: virtual time without the pauses. */
   readonly clock = this.#withDate(this.#clusterTime, () => true);
@@ -69,11 +91,13 @@ export class Simulation {
   readonly #processes = new Map<string, Process>();
   readonly #blocks = createMemoryBlocks();
   readonly #stepListeners = new Set<() => void>();
+  readonly #skipListeners = new Set<() => void>();
   readonly #isNested = nestedWork() !== undefined;
   /** Virtual time excluding clock steps. */
   #now: number;
   #steps: readonly DateStep[] = [];
   #skipped = 0;
+  #idleSkipped = 0;
   #paused = false;
 
   constructor(options: SimulationOptions = {}) {
@@ -134,9 +158,11 @@ export class Simulation {
   /** Brings up a process: a new incarnation if that name ran before (kill it first). */
   env(name: string): Env {
     if (this.#processes.get(name)?.alive) throw new Error(`${name} is running; kill it first`);
-    const process = { name, alive: true, time: new SimulatedClock(this.#base), faults: {} } as Process;
+    const time = new SimulatedClock(this.#base);
+    const heartbeatTime = new SimulatedClock(this.#heartbeatBase);
+    const process = { name, alive: true, time, heartbeatTime, faults: {} } as Process;
     this.#setClock(process);
-    const clock = this.#withDate(process.time, () => process.alive);
+    const clock = { ...this.#withDate(time, () => process.alive), heartbeats: this.#heartbeatsOf(process) };
     // Each process has its own source, so that an extra draw in one does not affect the others.
     const random = seededRandom(Math.floor(this.random.next() * 2 ** 32));
     process.trace = new ProcessTrace(name, clock, random, {
@@ -163,13 +189,28 @@ export class Simulation {
     return process.env;
   }
 
+  #heartbeatsOf(process: Process): HeartbeatClock {
+    const { heartbeatTime } = process;
+    return {
+      now: () => heartbeatTime.now(),
+      after: (ms, callback) => heartbeatTime.after(ms, callback),
+      onSkip: (callback) => {
+        const listener = () => process.alive && callback();
+        this.#skipListeners.add(listener);
+        return () => this.#skipListeners.delete(listener);
+      },
+    };
+  }
+
   /** Kills a process, dropping its pending timers, deliveries and responses. Its disk is preserved. */
   kill(name: string): void {
     const process = this.#processes.get(name);
     if (!process?.alive) return;
     process.alive = false;
     process.time.stop();
+    process.heartbeatTime.stop();
     this.network.down(name);
+    expectWork(this.clock);
   }
 
   isAlive(name: string): boolean {
@@ -183,6 +224,7 @@ export class Simulation {
     process.faults = faults;
     this.#setClock(process);
     this.network.setFaults(name, faults);
+    if (Object.values(faults).some(Boolean)) expectWork(this.clock);
   }
 
   get paused(): boolean {
@@ -197,11 +239,18 @@ export class Simulation {
     for (const process of this.#processes.values()) if (process.alive) this.#setClock(process);
   }
 
-  #setClock({ time, faults: { frozen, skew = 0 } }: Process): void {
+  #setClock({ time, heartbeatTime, faults: { frozen, skew = 0 } }: Process): void {
     const clusterTime = this.#clusterTime.now();
-    if (frozen) time.stop();
-    else if (this.#paused) time.stop(clusterTime + skew);
-    else time.run(clusterTime - this.#now + skew);
+    if (frozen) {
+      time.stop();
+      heartbeatTime.stop();
+    } else if (this.#paused) {
+      time.stop(clusterTime + skew);
+      heartbeatTime.stop(clusterTime + skew - this.#idleSkipped);
+    } else {
+      time.run(clusterTime - this.#now + skew);
+      heartbeatTime.run(clusterTime - this.#now + skew);
+    }
   }
 
   /** The gates of a process, for a conductor. */
@@ -230,6 +279,57 @@ export class Simulation {
       await this.#advance();
     }
     return true;
+  }
+
+  /** Like `run`, but skips the stretches in which only heartbeats are due. */
+  async fastForward(milliseconds: number): Promise<void> {
+    const end = this.#now + milliseconds;
+    // The caller may have done something that only a heartbeat notices, such as ceasing to renew a Lease.
+    await this.run(Math.min(milliseconds, noticeMs));
+    await this.#runSkipping(() => false, end);
+  }
+
+  /**
+   * Runs until no timer but heartbeats, and no delivery, is due within the horizon. It skips as `fastForward` does, and
+   * takes no virtual time if the simulation is idle already. False if the limit passes or `until` holds first.
+   */
+  async runUntilIdle({ horizon = Number.POSITIVE_INFINITY, limit, until }: IdleOptions): Promise<boolean> {
+    const end = this.#now + limit;
+    const isIdle = () => {
+      const due = this.#events.nextWorkDue;
+      return due === undefined || due > this.#now + horizon;
+    };
+    await this.#settle();
+    await this.#runSkipping(() => isIdle() || until?.() === true, end);
+    return isIdle();
+  }
+
+  /** The ms until all the work that is now due within `horizon` ms has begun. */
+  lastWork(horizon: number): number {
+    return (this.#events.lastWorkDue(this.#now + horizon) ?? this.#now) - this.#now;
+  }
+
+  async #runSkipping(isDone: () => boolean, end: number): Promise<void> {
+    while (!isDone()) {
+      const idleMs = Math.min(this.#events.nextWorkDue ?? end, end) - this.#now;
+      const skipMs = Math.floor(idleMs - catchUpMs);
+      // A paused cluster has no heartbeats to skip.
+      if (skipMs > 0 && !this.#paused) this.#skip(skipMs);
+      const due = this.#events.nextDue;
+      if (due === undefined || due > end) {
+        this.#now = end;
+        return;
+      }
+      await this.#advance();
+    }
+  }
+
+  #skip(milliseconds: number): void {
+    this.#now += milliseconds;
+    this.#idleSkipped += milliseconds;
+    this.#events.postponeHeartbeats(milliseconds);
+    // A listener subscribes again.
+    for (const listener of [...this.#skipListeners]) listener();
   }
 
   /** Runs until a promise settles; rejects if it does not within `limit` ms of virtual time. */

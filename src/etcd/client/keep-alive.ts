@@ -2,6 +2,7 @@
 // the member with a version request, and aborts them all if a ping times out.
 
 import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { abortable } from '../../lib/async/abortable.ts';
 import { grpc } from '../errors.ts';
 import { EtcdError } from './types.ts';
@@ -46,7 +47,7 @@ export class KeepAlive {
   async #pingLoop(): Promise<void> {
     this.#pinging = true;
     for (;;) {
-      await sleep(this.#clock, period);
+      await sleep(heartbeatClock(this.#clock), period);
       if (this.#inFlight.size === 0) break;
       const { signal, cancel } = timeoutSignal(this.#clock, timeout);
       const before = this.#responses;

@@ -25,6 +25,10 @@ export class Lessor {
     return this.primary;
   }
 
+  get size(): number {
+    return this.leases.size;
+  }
+
   get(id: string): Lease | undefined {
     return this.leases.get(id);
   }

@@ -3,6 +3,7 @@
 // Invariant: only hashes with the same revision and compact revision are compared. Unresponsive members are skipped.
 
 import { every } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { EtcdError } from '../client/types.ts';
 import type { EtcdMember } from './member.ts';
 
@@ -48,7 +49,7 @@ export async function checkCorruption(member: EtcdMember): Promise<string[]> {
 
 /** Checks periodically while this member is leader. Returns a cancel function. */
 export function checkRegularly(member: EtcdMember, interval: number): () => void {
-  return every(member.clock, interval, () => {
+  return every(heartbeatClock(member.clock), interval, () => {
     // Without a quorum it fails, and the next interval tries again.
     if (member.replica?.raft.role === 'leader') checkCorruption(member).catch(() => {});
   });

@@ -7,6 +7,7 @@
 import type { Cancel } from '../../env/clock.ts';
 import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { randomHex } from '../../env/random.ts';
 import type { RaftState } from '../../env/trace-payloads/payloads.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
@@ -280,7 +281,12 @@ export class EtcdMember {
     return new Ticker(
       {
         now: () => this.now(),
-        after: (milliseconds, callback) => this.clock.after(milliseconds / this.localClock.rate, callback),
+        after: (milliseconds, callback) => {
+          // Ticks also lead to elections and to the expiry of leases.
+          const isSteady = replica.raft.leader !== '' && this.state.lessor.size === 0;
+          const clock = isSteady ? heartbeatClock(this.clock) : this.clock;
+          return clock.after(milliseconds / this.localClock.rate, callback);
+        },
         slack: () => replica.raft.slack,
         tick,
       },
@@ -446,15 +452,15 @@ export class EtcdMember {
     });
   }
 
-  /** Cluster time by this member's clock. */
+  /** The time of heartbeats, by this member's clock. */
   now(): number {
     const { reading, since, rate } = this.localClock;
-    return reading + (monotonic(this.clock) - since) * rate;
+    return reading + (monotonic(heartbeatClock(this.clock)) - since) * rate;
   }
 
   /** How fast this member's clock runs compared with the cluster's. */
   setClockRate(rate: number): void {
-    this.localClock = { reading: this.now(), since: monotonic(this.clock), rate };
+    this.localClock = { reading: this.now(), since: monotonic(heartbeatClock(this.clock)), rate };
   }
 
   /** The replica, as soon as there is one; rejects with timeout. */

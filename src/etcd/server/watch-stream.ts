@@ -3,6 +3,7 @@
 // Invariants: each watch's events are in revision order. A slow reader stalls only its own watches (see WatchHub).
 
 import { every } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { Event, ResponseHeader, WatchCreateRequest, WatchRequest, WatchResponse } from '../api/types.ts';
 import { etcdError } from '../errors.ts';
 import type { Watcher } from '../mvcc/watch-hub.ts';
@@ -38,7 +39,7 @@ export class WatchSession {
   constructor(backend: Backend, output: WatchOutput) {
     this.backend = backend;
     this.output = output;
-    this.stopProgress = every(backend.clock, backend.progressNotifyInterval, () => this.tick());
+    this.stopProgress = every(heartbeatClock(backend.clock), backend.progressNotifyInterval, () => this.tick());
   }
 
   /** Handles one message of the request stream. */

@@ -5,6 +5,7 @@ import type { Node } from '../../api/generated/types.ts';
 import type { EventRecorder } from '../../client/record/event-recorder.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import { type Clock, every } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 
 export interface ImageCollectorOptions {
@@ -32,7 +33,7 @@ export class ImageCollector {
 
   start(onError: (error: unknown) => void): void {
     const { clock, signal } = this.#options;
-    const cancel = every(clock, periodMs, () => void this.collect().catch(onError));
+    const cancel = every(heartbeatClock(clock), periodMs, () => void this.collect().catch(onError));
     signal.addEventListener('abort', cancel, { once: true });
   }
 

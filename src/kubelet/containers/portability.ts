@@ -6,6 +6,7 @@ import { portabilityInterval, portabilityReason } from '../../api/portability.ts
 import { officialImage, postgresData, postgresHome } from '../../cri/official-images.ts';
 import type { ContainerConfig, ContainerRuntime, Image } from '../../cri/runtime.ts';
 import { type Clock, sleep } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { cleanPath } from '../../files/path.ts';
 import type { ContainerEvents } from './start-error.ts';
 
@@ -150,6 +151,6 @@ export async function reportPortabilityWarnings(
 ): Promise<void> {
   do {
     for (const message of messages) events('Warning', portabilityReason, message);
-    await sleep(clock, portabilityInterval, ending);
+    await sleep(heartbeatClock(clock), portabilityInterval, ending);
   } while (!ending.aborted && (await runtime.containerStatus(id)).state === 'running');
 }

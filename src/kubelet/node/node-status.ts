@@ -13,6 +13,7 @@ import { isAlreadyExists, isNotFound } from '../../client/rest/errors.ts';
 import type { RestClient } from '../../client/rest/rest-client.ts';
 import { sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
 import { jsonEqual } from '../status/json-equal.ts';
@@ -83,8 +84,10 @@ export class NodeStatusManager {
           this.node = await this.adopt(wanted);
         }
         // Wait for setup before reporting: a brief NotReady would needlessly taint a restarted node.
-        const late = sleep(env.clock, maxPrepareWait, signal).catch(() => {});
+        const prepared = new AbortController();
+        const late = sleep(env.clock, maxPrepareWait, AbortSignal.any([signal, prepared.signal])).catch(() => {});
         await Promise.race([this.options.prepare(this.node), late]);
+        prepared.abort();
         this.reportDue = 0;
         await this.report();
         kubelet.log?.('I', 'kubelet_node_status.go', 'Successfully registered node', { node: kubelet.nodeName });
@@ -110,7 +113,9 @@ export class NodeStatusManager {
       });
       this.hadLease ||= this.lease !== undefined;
       await this.update();
-      await sleep(env.clock, interval * (1 + env.random.next() * renewalJitter), signal).catch(() => {});
+      // A renewal that failed is work: the Node may be Unknown until one succeeds.
+      const clock = this.lease ? heartbeatClock(env.clock) : env.clock;
+      await sleep(clock, interval * (1 + env.random.next() * renewalJitter), signal).catch(() => {});
     }
   }
 

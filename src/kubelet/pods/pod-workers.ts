@@ -8,6 +8,7 @@ import type { Pod } from '../../api/generated/types.ts';
 import { causeOf } from '../../client/cache/keys.ts';
 import type { Cancel } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock, Poll } from '../../env/heartbeat.ts';
 import type { Cause } from '../../env/trace.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import { gracePeriodOf, isStaticPod } from './pod.ts';
@@ -38,7 +39,9 @@ export interface SyncOutcome {
   /** All containers have exited and will not restart. */
   terminal: boolean;
   /** Cluster ms until the next sync. Defaults to the resync period. */
-  requeueAfterMs?: number;
+  requeueAfterMs?: number | undefined;
+  /** Cluster ms until a token must be refreshed. That is routine, and not work. */
+  refreshAfterMs?: number | undefined;
   /** The requested work is still pending. */
   postponed?: boolean;
 }
@@ -218,13 +221,21 @@ export class PodWorkers {
     if (!worker.running) void this.work(worker);
   }
 
-  private later(worker: Worker, milliseconds: number): void {
+  /** Schedules the next sync, at the latest after the resync period. */
+  private later(worker: Worker, { requeueAfterMs, refreshAfterMs }: Omit<SyncOutcome, 'terminal'>): void {
     worker.timer?.();
     if (this.stopped) return;
-    worker.timer = this.env.clock.after(milliseconds, () => {
-      worker.timer = undefined;
-      this.enqueue(worker, { reason: 'timer' });
-    });
+    const { clock } = this.env;
+    const sync = () => this.enqueue(worker, { reason: 'timer' });
+    const cancelRequeue = requeueAfterMs === undefined ? undefined : clock.after(requeueAfterMs, sync);
+    const cancelResync = heartbeatClock(clock).after(this.resyncMs, sync);
+    const refresh = new Poll(clock, sync);
+    if (refreshAfterMs !== undefined) refresh.schedule(refreshAfterMs);
+    worker.timer = () => {
+      cancelRequeue?.();
+      cancelResync();
+      refresh.cancel();
+    };
   }
 
   private async work(worker: Worker): Promise<void> {
@@ -245,7 +256,7 @@ export class PodWorkers {
         if (this.stopped) break;
         this.syncer.onError(request, error);
         keepCauses(worker, request);
-        this.later(worker, Math.min(maxErrorWaitMs, minErrorWaitMs * 2 ** worker.failures++));
+        this.later(worker, { requeueAfterMs: Math.min(maxErrorWaitMs, minErrorWaitMs * 2 ** worker.failures++) });
       }
     }
     worker.running = false;
@@ -260,7 +271,7 @@ export class PodWorkers {
         else if (outcome.terminal) {
           terminate(worker);
           worker.dirty = true;
-        } else if (!worker.dirty) this.later(worker, Math.min(outcome.requeueAfterMs ?? this.resyncMs, this.resyncMs));
+        } else if (!worker.dirty) this.later(worker, outcome);
         return;
       }
       case 'terminating':

@@ -6,6 +6,7 @@
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import { type Cancel, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import type { LastCall } from '../runtime-service.ts';
 import { containerNameLabel, groupByPod, podNameLabel, podNamespaceLabel, type RuntimePod } from './runtime-pod.ts';
 
@@ -104,8 +105,10 @@ export class RuntimeCache {
   private schedule(): void {
     this.timer?.();
     if (this.stopped) return;
-    const period = this.eventsFlow && !this.failing ? eventedRelistPeriodMs : relistPeriodMs;
-    this.timer = this.options.env.clock.after(period, () => {
+    const { clock } = this.options.env;
+    const isEvented = this.eventsFlow && !this.failing;
+    const period = isEvented ? eventedRelistPeriodMs : relistPeriodMs;
+    this.timer = (isEvented ? heartbeatClock(clock) : clock).after(period, () => {
       void this.relist()
         .catch(() => {}) // reported through `onHealth`
         .finally(() => this.schedule());

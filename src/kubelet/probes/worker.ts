@@ -10,6 +10,7 @@ import type { ContainerClock } from '../../cri/container-clock.ts';
 import { ProbeClock } from '../../cri/probe-clock.ts';
 import type { ContainerStatus } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { since } from '../../lib/async/date-steps.ts';
 import type { ProbeVerdict } from '../pods/compute-actions.ts';
 import type { ProbeResult } from './prober.ts';
@@ -121,7 +122,10 @@ export class ProbeWorker {
   private schedule(milliseconds: number): void {
     this.timer?.();
     if (this.stopped) return;
-    this.timer = this.options.clock.after(milliseconds, () => {
+    // A runtime that changes the result of a passing probe calls `expectWork`.
+    const isStable = milliseconds > 0 && this.verdict === 'success' && this.lastResult === 'success';
+    const clock = isStable ? heartbeatClock(this.options.clock) : this.options.clock;
+    this.timer = clock.after(milliseconds, () => {
       this.probing = true;
       void this.doProbe()
         .then((next) => {

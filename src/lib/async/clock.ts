@@ -11,6 +11,14 @@ export interface Clock extends DateSource {
    * cancels it.
    */
   after(milliseconds: number, callback: () => void): Cancel;
+  /** The clock for timers that are not work (env/heartbeat.ts). Absent if nothing asks whether this one is idle. */
+  readonly heartbeats?: HeartbeatClock | undefined;
+}
+
+/** Its timers and its time stand still while a simulation skips an idle stretch. Its `now` is therefore not the date. */
+export interface HeartbeatClock extends Clock {
+  /** Calls back after each skip. Returns a function that unsubscribes. */
+  onSkip?(callback: () => void): Cancel;
 }
 
 /** Resolves after `milliseconds` of cluster time, or rejects with the signal's reason as soon as it is aborted. */

@@ -4,6 +4,7 @@
 import type { ConfigMap } from '../../api/generated/types.ts';
 import { configMaps, isForbidden, isNotFound, type RestClient } from '../../client/index.ts';
 import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 
 const namespace = 'kube-system';
 const name = 'kube-scheduler';
@@ -30,7 +31,7 @@ export async function followConfiguration(
     onChange(map);
   };
   while (!signal.aborted) {
-    const limit = timeoutSignal(clock, (watchSeconds + graceSeconds) * 1000);
+    const limit = timeoutSignal(heartbeatClock(clock), (watchSeconds + graceSeconds) * 1000);
     const until = AbortSignal.any([signal, limit.signal]);
     try {
       notify(await client.get(configMaps, { namespace, name }, { signal: until }).catch(nothingIfAbsent));

@@ -1,6 +1,7 @@
 // Runs the simulated commands of hollow containers, and applies their effects to logs, volumes and timers.
 
 import type { Env } from '../../../env/env.ts';
+import { expectWork } from '../../../env/heartbeat.ts';
 import { randomInt } from '../../../env/random.ts';
 import type { Container } from '../container.ts';
 import type { HollowFiles } from '../files.ts';
@@ -87,11 +88,19 @@ export class CommandRunner {
         if (Number.isFinite(effect.sleepMilliseconds))
           container.timer = this.parts.env.clock.after(effect.sleepMilliseconds, () => {
             container.timer = undefined;
+            this.expectProbes(container);
             this.runScript(container, simulation);
           });
         return;
       }
     }
+  }
+
+  /** What a script does next may fail the container's exec probes. */
+  private expectProbes(container: Container): void {
+    if (!container.hasRunExec) return;
+    container.cancelExpectation?.();
+    container.cancelExpectation = expectWork(this.parts.env.clock);
   }
 
   /** A server keeps running. A container that should exit follows the node's policy, and an Event says so. */
@@ -123,6 +132,7 @@ export class CommandRunner {
 
   /** Runs a command for exec, adding up its sleeps instead of waiting. */
   exec(container: Container, command: string[]): ExecResult {
+    container.hasRunExec = true;
     const simulation = simulate(command, this.context(container));
     const output = { stdout: '', stderr: '', sleeps: 0 };
     for (let effects = 0; effects < maxExecEffects && output.sleeps < maxExecSleepMilliseconds; effects++) {
