@@ -1,7 +1,6 @@
 // Runs one seed of a stage.
 
 import { loadEngine } from '../cluster/user-code/sandbox/engine.ts';
-import { Simulation } from '../env/simulated/simulation.ts';
 import type { Stage } from './assignment.ts';
 import type { Failure, Fault, Replay } from './protocol.ts';
 import { Recording } from './recording.ts';
@@ -25,9 +24,12 @@ export async function runSeed(
   { only, record = false }: { only?: readonly string[]; record?: boolean } = {},
 ): Promise<Outcome> {
   const program = { engine: await loadEngine(), code };
-  const simulation = new Simulation({ seed });
-  const recording = record ? new Recording(simulation) : undefined;
-  const server = await startServer(simulation, recording?.traceOf('kube-apiserver-1'));
+  let recording: Recording | undefined;
+  const server = await startServer(seed, (clock) => {
+    if (record) recording = new Recording(clock);
+    return recording?.traceOf('kube-apiserver-1');
+  });
+  const { simulation } = server;
   recording?.begin();
   const world = new ScenarioRun({ simulation, server, stage, program, only, recording });
   try {

@@ -1,5 +1,5 @@
-// The interface to a running cluster, used by the UI, lessons and tests. The main implementations are
-// browser/worker-cluster.ts (Web Workers) and in-process/in-process-cluster.ts (`drydock serve`, tests).
+// The interface to a running cluster, used by the UI, lessons and tests. assembly/assemble.ts implements
+// it for a cluster that runs its own processes.
 
 import type { Json } from '../env/env.ts';
 import type { ProcessFaults } from '../env/process-faults.ts';

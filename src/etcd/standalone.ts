@@ -1,4 +1,4 @@
-// An etcd for tests and simulations, with the real state machine, handler and client, but no Raft or network.
+// An etcd in memory, with the real state machine, handler and client, but no Raft or network.
 
 import type { Env } from '../env/env.ts';
 import type { Handler } from '../env/network.ts';
@@ -9,7 +9,7 @@ import { createEtcdClient } from './client/index.ts';
 import type { EtcdClient } from './client/types.ts';
 import { etcdError } from './errors.ts';
 import { WatchHub } from './mvcc/watch-hub.ts';
-import type { Backend } from './server/backend.ts';
+import { type Backend, defaultQuotaBytes } from './server/backend.ts';
 import type { Command } from './server/commands.ts';
 import { createHandler } from './server/http.ts';
 import { State } from './server/state.ts';
@@ -23,8 +23,17 @@ export interface StandaloneEtcd {
   expireLeases(): void;
 }
 
-export function startStandaloneEtcd(env: Pick<Env, 'clock' | 'random'>): StandaloneEtcd {
-  const backend = new StandaloneBackend(env);
+export interface StandaloneOptions {
+  quotaBytes?: number | undefined;
+  /** While true, writes fail. */
+  isDiskFull?(): boolean;
+}
+
+export function startStandaloneEtcd(
+  env: Pick<Env, 'clock' | 'random'>,
+  options: StandaloneOptions = {},
+): StandaloneEtcd {
+  const backend = new StandaloneBackend(env, options);
   const handler = createHandler(backend);
   const client = createEtcdClient({
     endpoints: ['http://etcd-1:2379'],
@@ -44,9 +53,11 @@ class StandaloneBackend implements Backend {
   readonly progressNotifyInterval = 600_000;
   readonly streams = new Set<{ noLeader(): void }>();
   private readonly id: string;
+  private readonly options: StandaloneOptions;
   private index = 0;
 
-  constructor(env: Pick<Env, 'clock' | 'random'>) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, options: StandaloneOptions) {
+    this.options = options;
     this.clock = env.clock;
     this.random = env.random;
     this.id = BigInt(`0x${randomHex(env.random, 12)}`).toString();
@@ -63,6 +74,7 @@ class StandaloneBackend implements Backend {
   }
 
   async propose(command: Command): Promise<{ header?: ResponseHeader }> {
+    if (this.options.isDiskFull?.()) throw etcdError('noSpace');
     this.index++;
     const from = this.state.store.currentRevision + 1;
     const outcome = this.state.apply(command, monotonic(this.clock));
@@ -115,8 +127,8 @@ class StandaloneBackend implements Backend {
     };
   }
 
-  overQuota(): boolean {
-    return false;
+  overQuota(bytes: number): boolean {
+    return this.state.store.size + bytes > (this.options.quotaBytes ?? defaultQuotaBytes);
   }
 
   async raiseAlarm(alarm: AlarmMember): Promise<void> {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { defaultClusterConfig } from '../cluster/config/config.ts';
 import { startSimulatedCluster } from '../cluster/in-process/in-process-cluster.ts';
 import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
 import { isDecision } from './decisions.ts';
@@ -7,11 +6,7 @@ import { describeIntents } from './intent-text.ts';
 
 it('scaling from 2 to 3 takes a few decisions, in order', async () => {
   const disks = createMemoryDisks();
-  const cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (process) => disks.open(process),
-    simulation: { seed: 2 },
-  });
+  const cluster = startSimulatedCluster({ seed: 2, openDisk: disks.open });
   const { simulation, conductor } = cluster;
   const send = (method: string, path: string, body: object, type = 'application/json') =>
     cluster.fetch(`/apis/apps/v1/namespaces/default/deployments${path}`, {

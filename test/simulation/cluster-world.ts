@@ -5,7 +5,6 @@
 // skewed. After healing, the cluster must converge to the state of a fault-free run. The scenario's invariants are
 // checked throughout.
 
-import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
 import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
@@ -52,9 +51,9 @@ export async function runWorld(seed: number, options: { faults: boolean }): Prom
   const scenario = scenarioOf(seed);
   const disks = createMemoryDisks();
   const cluster = startSimulatedCluster({
-    config: defaultClusterConfig,
-    openDisk: (process) => disks.open(process),
-    simulation: { seed, faults: options.faults ? { loss: 0.01, duplicate: 0.01, reorder: 0.05 } : {} },
+    seed,
+    openDisk: disks.open,
+    faults: options.faults ? { loss: 0.01, duplicate: 0.01, reorder: 0.05 } : {},
   });
   const { simulation } = cluster;
   const note = (text: string) =>

@@ -75,11 +75,10 @@ class Browser {
   /** Starts the current sandbox's cluster, runs `work` and stops the cluster. */
   async inCluster<T>(work: (page: ReturnType<typeof pageOf>) => Promise<T>): Promise<T> {
     const disks = getOrInsert(this.#disks, currentSandbox.id, createMemoryDisks);
-    const cluster = startSimulatedCluster({
-      config: smallConfig,
-      openDisk: (process) => disks.open(process),
-      simulation: { seed: 1, ...(this.#time && { start: this.#time }) },
-    });
+    const cluster = startSimulatedCluster(
+      { openDisk: disks.open },
+      { config: smallConfig, state: { time: this.#time } },
+    );
     const page = pageOf(cluster);
     try {
       await cluster.simulation.finish(waitForNodes(page, 60_000), hour);

@@ -38,15 +38,14 @@ function finalizersFor(object: KubeObject, strategy: Strategy, options: DeleteOp
   return retained;
 }
 
-/** Plans a deletion, without changing `stored`. `now` is cluster time in ms. */
+/** Plans a deletion and mutates `object`, which must be a copy. `now` is cluster time in ms. */
 export function planDeletion(
   strategy: Strategy,
-  stored: KubeObject,
+  object: KubeObject,
   options: DeleteOptions,
   now: number,
 ): DeletionPlan {
-  const metadata = { ...stored.metadata };
-  const object: KubeObject = { ...stored, metadata };
+  const { metadata } = object;
   const finalizers = finalizersFor(object, strategy, options);
   const finalizersChanged = finalizers.join() !== (metadata.finalizers ?? []).join();
   if (finalizers.length > 0) metadata.finalizers = finalizers;

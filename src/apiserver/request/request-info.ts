@@ -99,6 +99,5 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
 }
 
 function decode(part: string): string {
-  if (!part.includes('%')) return part;
   return attempt(() => decodeURIComponent(part)) ?? part;
 }

@@ -1,15 +1,17 @@
-// The real API server over an in-memory store, and a mirror of that store for checkers.
+// A simulated cluster of only an API server and an in-memory store, and a mirror of that store for checkers.
 
 import { createApiServer } from '../../apiserver/index.ts';
 import { RestClient } from '../../client/index.ts';
+import { assembleCluster, type StartingState } from '../../cluster/assembly/assemble.ts';
+import { type ClusterConfig, defaultClusterConfig, replicasOfEach } from '../../cluster/config/config.ts';
+import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
 import { Mirror } from '../../cluster/in-process/mirror.ts';
+import { simulatedHost } from '../../cluster/in-process/simulated-host.ts';
+import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
 import type { Env } from '../../env/env.ts';
 import type { Handler } from '../../env/network.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
+import type { Simulation } from '../../env/simulated/simulation.ts';
 import { silentTrace, type Trace } from '../../env/trace.ts';
-import { createDirectEtcdClient } from '../../etcd/client/direct.ts';
-import type { KeyValue } from '../../etcd/client/types.ts';
-import { startStandaloneEtcd } from '../../etcd/standalone.ts';
 import { BufferedRequest } from '../../lib/http/buffered-http.ts';
 
 export const url = 'http://kube-apiserver:6443';
@@ -26,6 +28,7 @@ const users = {
 export type User = keyof typeof users | typeof adminToken | typeof managerToken;
 
 export interface Server {
+  simulation: Simulation;
   handle: Handler;
   /** The administrator's client, which has no injected faults. */
   client: RestClient;
@@ -41,51 +44,69 @@ export const requestOf = (input: string, { method = 'GET', headers, body }: Requ
 export const withTrace = (env: Env, trace: Trace = silentTrace()): Env =>
   Object.create(env, { trace: { value: trace } });
 
-async function start(simulation: Simulation, content: readonly KeyValue[], trace?: Trace) {
-  const env = withTrace(simulation.env('kube-apiserver-1'), trace);
-  const { backend } = startStandaloneEtcd(env);
-  const etcd = createDirectEtcdClient({ member: () => ({ backend }), clock: env.clock, defer: (work) => work() });
-  for (const { key, value } of content) await backend.propose({ put: { key, value } });
-  const tokens = [
-    { token: adminToken, user: 'kubernetes-admin', groups: ['system:masters'] },
-    { token: managerToken, user: 'system:kube-controller-manager', groups: [] },
-    ...Object.entries(users).map(([token, user]) => ({ token, user, groups: ['system:masters'] })),
-  ];
-  const server = await simulation.finish(createApiServer(env, { host: 'kube-apiserver-1:6443', etcd, tokens }));
-  const fetch = (input: string, init?: RequestInit) => server.handle(requestOf(input, init));
-  return { etcd, server, client: new RestClient({ fetch, server: url, token: adminToken, userAgent: 'user' }) };
+const config: ClusterConfig = {
+  ...defaultClusterConfig,
+  nodes: [],
+  controlPlane: { ...replicasOfEach(0), apiServers: 1 },
+};
+
+const credentials = [
+  { token: adminToken, user: 'kubernetes-admin', groups: ['system:masters'] },
+  { token: managerToken, user: 'system:kube-controller-manager', groups: [] },
+  ...Object.entries(users).map(([token, user]) => ({ token, user, groups: ['system:masters'] })),
+];
+
+/** Returns the API server's trace. */
+type OpenTrace = (simulation: Simulation) => Trace | undefined;
+
+/** A scenario plays the controllers, the scheduler and the nodes itself. */
+async function start(seed: number, entries: StartingState['entries'], openTrace?: OpenTrace) {
+  const store = new MemoryStore();
+  let handle!: Handler;
+  const apiServer = apiServerProcess(async (env, { host, etcd, tokens }) => {
+    const server = await createApiServer(withTrace(env, openTrace?.(simulation)), { host, etcd, tokens });
+    handle = server.handle;
+    return server;
+  });
+  const cluster = assembleCluster({
+    config,
+    host: simulatedHost({ seed }),
+    store,
+    components: { 'kube-apiserver': apiServer },
+    state: { entries },
+    plan: { credentials },
+  });
+  const { simulation } = cluster.host;
+  await simulation.finish(cluster.launch('kube-apiserver'));
+  const fetch = (input: string, init?: RequestInit) => handle(requestOf(input, init));
+  const client = new RestClient({ fetch, server: url, token: adminToken, userAgent: 'user' });
+  return { cluster, simulation, store, handle, client };
 }
 
 /** The bootstrap objects are the same for every seed, and cost more to write than a scenario. */
-let firstContent: Promise<KeyValue[]> | undefined;
+let bootstrapped: Promise<StartingState['entries']> | undefined;
 
-async function startOnce(): Promise<KeyValue[]> {
-  const simulation = new Simulation();
-  const { etcd, server, client } = await start(simulation, []);
+async function bootstrap(): Promise<StartingState['entries']> {
+  const { cluster, simulation, store, client } = await start(1, []);
   await client.request('POST', '/api/v1/namespaces/default/serviceaccounts', {
     body: { metadata: { name: 'default' } },
   });
   const bootstrapMs = 5000;
   await simulation.run(bootstrapMs);
-  await server.stop();
-  const allKeys = { key: '\0', rangeEnd: '\0' };
-  return (await etcd.range(allKeys)).kvs;
+  await cluster.stop();
+  return store.entries();
 }
 
-export async function startServer(simulation: Simulation, trace?: Trace): Promise<Server> {
-  firstContent ??= startOnce();
-  const content = await firstContent;
-  const { etcd, server, client } = await start(simulation, content, trace);
+export async function startServer(seed: number, openTrace?: OpenTrace): Promise<Server> {
+  bootstrapped ??= bootstrap();
+  const entries = await bootstrapped;
+  const { cluster, simulation, store, handle, client } = await start(seed, entries, openTrace);
   const mirror = new Mirror();
   const stopped = new AbortController();
-  // An empty store is at revision 1, and each bootstrap object has added one.
-  const firstNewRevision = content.length + 2;
-  mirror.follow(etcd, firstNewRevision, stopped.signal).catch((error) => {
-    if (!stopped.signal.aborted) throw error;
-  });
+  store.feed(mirror, stopped.signal);
   const stop = () => {
     stopped.abort();
-    return server.stop();
+    return cluster.stop();
   };
-  return { handle: server.handle, client, mirror, stop };
+  return { simulation, handle, client, mirror, stop };
 }

@@ -9,7 +9,7 @@ import { nodeAddresses } from '../docker/node-addresses.ts';
 import { readClusterId } from './cluster-id.ts';
 import { type CheckedEngine, checkEngines } from './docker-engines.ts';
 import type { DockerOptions, ServeOptions } from './options.ts';
-import { headlessPlan } from './plan.ts';
+import { headlessConfig } from './plan.ts';
 
 const addressesPerNode = 256;
 
@@ -38,7 +38,7 @@ export function summaryOf(engines: readonly CheckedEngine[], { docker, dataDir }
 
 /** Describes what would be done, without doing it. Rejects if the cluster could not start on its engines. */
 export async function dryRun(options: ServeOptions, docker: DockerOptions): Promise<string[]> {
-  const { config } = headlessPlan(options);
+  const config = headlessConfig(options);
   const cluster = (options.dataDir && readClusterId(options.dataDir)) || '';
   const clock = new ScaledClock();
   const engines = await checkEngines({ docker, config, cluster, clock }).finally(() => clock.close());

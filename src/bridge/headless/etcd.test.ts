@@ -4,23 +4,32 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseFlags } from '../../cli/dispatch.ts';
 import { readServeOptions } from '../../cli/serve-flags.ts';
-import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createNodeHost } from '../../cluster/in-process/node-host.ts';
+import { assembleCluster } from '../../cluster/assembly/assemble.ts';
+import { nodeHost } from '../../cluster/in-process/node-host.ts';
+import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
 import { nullDisk } from '../../env/null-disk.ts';
-import { createEtcdClient } from '../../etcd/client/index.ts';
+import type { EtcdClient } from '../../etcd/client/types.ts';
 import { poll } from '../../lib/testing/poll.ts';
-import { checkMemberCount, startLocalEtcd } from './etcd.ts';
-import { headlessPlan } from './plan.ts';
+import { checkMemberCount, RaftStore } from './etcd.ts';
+import { headlessConfig } from './plan.ts';
 
 async function localEtcd(count: number, quotaBytes?: number) {
-  const plan = headlessPlan(readServeOptions(parseFlags(['serve', `--etcd-members=${count}`])));
-  const cluster = new InProcessCluster(plan, (events) => createNodeHost(events, nullDisk));
+  const store = new RaftStore({ durable: false, quotaBytes });
+  let client!: EtcdClient;
+  const keepClient = apiServerProcess(async (_, { etcd }) => {
+    client = etcd;
+    return { handle: async () => new Response(), decryptionFailure: () => undefined, stop: async () => {} };
+  });
+  const cluster = assembleCluster({
+    config: headlessConfig(readServeOptions(parseFlags(['serve', `--etcd-members=${count}`]))),
+    host: nodeHost(),
+    store,
+    components: { 'kube-apiserver': keepClient },
+  });
   onTestFinished(() => cluster.stop());
-  const connect = await startLocalEtcd(cluster, nullDisk, { durable: false, quotaBytes });
-  const { env } = cluster.host.up('client', 'kube-apiserver');
-  const endpoints = Array.from({ length: count }, (_, i) => `http://etcd-${i + 1}:2379`);
-  const etcd = createEtcdClient({ ...env, endpoints, fetch: env.network.fetch });
-  return { cluster, client: connect(env, etcd) };
+  await store.start(cluster, nullDisk);
+  await cluster.launch('kube-apiserver');
+  return { cluster, client };
 }
 
 test('calls and watches fail over when any of three members dies', async () => {
@@ -57,10 +66,4 @@ test('rejects a directory with more members than requested', () => {
 test('enforces the configured quota', async () => {
   const { client } = await localEtcd(1, 100_000);
   await expect(client.put('k', 'x'.repeat(200_000))).rejects.toThrow('database space exceeded');
-});
-
-test('a single in-memory member refuses to restart without its data', async () => {
-  const { cluster } = await localEtcd(1);
-  cluster.faults.kill('etcd-1');
-  await expect(cluster.launch('etcd-1')).rejects.toThrow('a restart requires --data-dir');
 });

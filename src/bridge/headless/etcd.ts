@@ -1,17 +1,14 @@
-// The built-in etcd members of a headless cluster.
+// The etcd of a headless cluster that has several members or a data directory.
 
 import { readdirSync } from 'node:fs';
-import type { OpenDisk } from '../../cluster/in-process/host.ts';
+import type { Store, StoreContext } from '../../cluster/assembly/assemble.ts';
+import { connectDirectly } from '../../cluster/in-process/direct-etcd.ts';
 import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import type { OpenDisk } from '../../cluster/in-process/thread-host.ts';
 import { etcdProcess } from '../../cluster/processes/etcd.ts';
-import type { Env } from '../../env/env.ts';
-import { createDirectEtcdClient } from '../../etcd/client/direct.ts';
-import type { EtcdClient } from '../../etcd/client/types.ts';
+import type { ConnectEtcd, StartProcess } from '../../cluster/processes/process.ts';
 import { type RunningEtcdMember, startEtcdMember } from '../../etcd/index.ts';
 import { type MemberHooks, type RecoveryOptions, startMembers } from './etcd-startup.ts';
-
-/** Returns a faster replacement for an API server's etcd client. */
-export type ConnectEtcd = (env: Env, overNetwork: EtcdClient) => EtcdClient;
 
 const memberDirectory = /^etcd-(?<number>\d+)$/;
 
@@ -29,22 +26,23 @@ export function checkMemberCount(directory: string, count: number): void {
   throw new Error(`the data directory ${directory} holds an etcd cluster of ${stored} members: ${start}`);
 }
 
-/** Starts the cluster's etcd members and resolves when all have joined. `durable`: the disks store what is written. */
-export async function startLocalEtcd(
-  cluster: InProcessCluster,
-  openDisk: OpenDisk,
-  { durable, quotaBytes, ...recovery }: RecoveryOptions & { durable: boolean; quotaBytes?: number | undefined },
-): Promise<ConnectEtcd> {
-  const names = cluster
-    .processes()
-    .filter(({ role }) => role === 'etcd')
-    .map(({ name }) => name);
-  const members = new Map<string, RunningEtcdMember>();
-  const hooks = new Map<string, MemberHooks>();
-  const omitsCommands = !durable && names.length === 1;
-  cluster.starters.etcd = etcdProcess(async (env, config) => {
-    if (omitsCommands && members.has(env.name))
-      throw new Error('its data was in memory: a restart requires --data-dir');
+interface RaftStoreOptions extends RecoveryOptions {
+  /** Whether the disks store what is written. */
+  durable: boolean;
+  quotaBytes?: number | undefined;
+}
+
+export class RaftStore implements Store<StartProcess> {
+  readonly #options: RaftStoreOptions;
+  readonly #members = new Map<string, RunningEtcdMember>();
+  readonly #hooks = new Map<string, MemberHooks>();
+
+  constructor(options: RaftStoreOptions) {
+    this.#options = options;
+  }
+
+  readonly member = etcdProcess(async (env, config) => {
+    const { durable, quotaBytes } = this.#options;
     const member = await startEtcdMember(env, {
       ...config,
       // Members in one thread are slow or fast together, so the election timeout can be short.
@@ -53,50 +51,35 @@ export async function startLocalEtcd(
       foldsHistory: false,
       compressesDisk: false,
       quotaBytes,
-      ...(!durable && { snapshotBytes: Number.POSITIVE_INFINITY, omitsCommands }),
-      ...hooks.get(env.name),
-      onDamage(damage) {
+      ...(!durable && { snapshotBytes: Number.POSITIVE_INFINITY }),
+      ...this.#hooks.get(env.name),
+      onDamage: (damage) => {
         config.onDamage?.(damage);
-        hooks.get(env.name)?.onDamage?.(damage);
+        this.#hooks.get(env.name)?.onDamage?.(damage);
       },
     });
-    members.set(env.name, member);
+    this.#members.set(env.name, member);
     return member;
   });
-  await startMembers(
-    new Map(names.map((name) => [name, openDisk(name)])),
-    async (name, memberHooks) => {
-      hooks.set(name, memberHooks);
-      const launched = cluster.launch(name);
-      const when = (event: 'joined' | 'failed') => launched.then(() => members.get(name)?.[event]);
-      return { member: name, joined: when('joined'), failed: when('failed'), halt: () => cluster.faults.kill(name) };
-    },
-    recovery,
-  );
-  return connectDirectly(cluster, members);
-}
 
-/** Calls the leader without HTTP, for throughput. That bypasses the network, so it is suspended during faults. */
-function connectDirectly({ faults, trace }: InProcessCluster, members: Map<string, RunningEtcdMember>): ConnectEtcd {
-  const servers = () => [...members.values()].map(({ server }) => server);
-  const leader = () => servers().reduce((found, each) => (each.replica?.raft.role === 'leader' ? each : found));
-  const isHealthy = () => !faults.cuts.length && !faults.troubles?.size && !servers().some(({ halted }) => halted);
-  let healthy = true;
-  // Every fault is recorded in the trace.
-  trace.subscribe(([event]) => {
-    if (event?.gate !== 'process' || healthy === isHealthy()) return;
-    healthy = !healthy;
-    // Watchers resume through the other client.
-    for (const { streams } of servers()) {
-      for (const stream of [...streams]) stream.noLeader();
-    }
-  });
-  return ({ clock }, overNetwork) => {
-    const direct = createDirectEtcdClient({ member: leader, clock, defer: (work) => void setImmediate(work) });
-    const get = (_: EtcdClient, method: keyof EtcdClient) => {
-      const client = healthy ? direct : overNetwork;
-      return client[method].bind(client);
-    };
-    return new Proxy(direct, { get });
-  };
+  open(cluster: StoreContext): ConnectEtcd {
+    const servers = () => [...this.#members.values()].map(({ server }) => server);
+    const leader = () => servers().reduce((found, each) => (each.replica?.raft.role === 'leader' ? each : found));
+    return connectDirectly(cluster, { member: leader, backends: servers, defer: (work) => void setImmediate(work) });
+  }
+
+  /** Starts the cluster's members and resolves when all have joined. Rejects if their data is damaged. */
+  async start({ table }: InProcessCluster, openDisk: OpenDisk): Promise<void> {
+    const members = table.processes().filter(({ role }) => role === 'etcd');
+    await startMembers(
+      new Map(members.map(({ name }) => [name, openDisk(name)])),
+      async (name, hooks) => {
+        this.#hooks.set(name, hooks);
+        const launched = table.start(name);
+        const when = (event: 'joined' | 'failed') => launched.then(() => this.#members.get(name)?.[event]);
+        return { member: name, joined: when('joined'), failed: when('failed'), halt: () => table.kill(name) };
+      },
+      this.#options,
+    );
+  }
 }

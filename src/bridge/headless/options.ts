@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type AdmissionConfiguration, readAdmissionConfiguration } from '../../apiserver/admission/configuration.ts';
+import type { NodeConfig } from '../../cluster/config/config.ts';
 import type { DockerSettings } from '../../cri/docker/settings.ts';
 import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
 import { messageOf, withErrorContext } from '../../lib/errors.ts';
@@ -19,11 +20,20 @@ export interface ServeOptions {
   /** Recover a damaged data directory instead of refusing to start. */
   recover?: boolean;
   hollowNodes: number;
+  /** Of the first hollow nodes. */
+  hollowNodeSettings?: readonly Pick<NodeConfig, 'name' | 'labels' | 'capacity'>[];
   hollowUnknownPrograms?: UnknownProgramPolicy;
   docker?: DockerOptions;
   /** Only print what would be done on Docker hosts. */
   dryRun?: boolean;
+  /** Whether the controller manager, the scheduler and nodes run. */
   controllers: boolean;
+  /** As kube-controller-manager's --controllers. Default: all. */
+  enabledControllers?: string[] | undefined;
+  /** Default: true, except with thousands of nodes. */
+  leaderElect?: boolean;
+  /** Seeds generated names and the scheduler's tie-breaks. */
+  seed?: number | undefined;
   authorizationMode: 'RBAC' | 'AlwaysAllow';
   /** The AdmissionConfiguration's file. */
   admissionConfigFile?: string;

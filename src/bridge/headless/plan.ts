@@ -1,4 +1,4 @@
-// Translates the options of `drydock serve` into a cluster plan.
+// Translates the options of `drydock serve` into a cluster's configuration and plan.
 
 import { type ClusterConfig, defaultClusterConfig, type NodeConfig } from '../../cluster/config/config.ts';
 import { type ClusterPlan, makeCredentials } from '../../cluster/config/plan.ts';
@@ -7,13 +7,13 @@ import { dockerNodeName, nodeAddresses } from '../docker/node-addresses.ts';
 import type { ServeOptions } from './options.ts';
 import { podCidrRange } from './pod-cidr.ts';
 
-export function headlessPlan(options: ServeOptions): ClusterPlan {
+export function headlessConfig(options: ServeOptions): ClusterConfig {
   const { controllers, etcdServers, dataDir, hollowUnknownPrograms: unknownPrograms, addons = false } = options;
   const workers = controllers ? workersOf(options) : [];
   const localMembers = options.etcdMembers ?? (dataDir === undefined ? 1 : 3);
   // The NetworkPolicy agent of a Docker node gets its permissions from an add-on.
   const enabled = [...(Array.isArray(addons) ? addons : []), ...(options.docker ? ['network-policy'] : [])];
-  const config: ClusterConfig = {
+  return {
     ...defaultClusterConfig,
     nodes: [{ role: 'control-plane' }, ...workers],
     controlPlane: {
@@ -26,18 +26,24 @@ export function headlessPlan(options: ServeOptions): ClusterPlan {
     ...(enabled.length > 0 && { addons: enabled }),
     ...(unknownPrograms && { hollowNodes: { unknownPrograms } }),
   };
+}
+
+export function headlessPlan({ addons, docker }: ServeOptions, config: ClusterConfig): Omit<ClusterPlan, 'config'> {
   const credentials = makeCredentials(config, systemRandom);
   const kubeProxy = credentials.find(({ user }) => user === 'system:kube-proxy');
   kubeProxy?.groups.push('system:node-proxier');
-  return { config, credentials, addons: addons === true || options.docker?.nodes !== undefined };
+  return { credentials, addons: addons === true || docker?.nodes !== undefined };
 }
 
-function workersOf({ hollowNodes, docker }: ServeOptions): NodeConfig[] {
+function workersOf({ hollowNodes, hollowNodeSettings, docker }: ServeOptions): NodeConfig[] {
   if (docker?.nodes) {
     const [engine = ''] = docker.sockets;
     return Array<NodeConfig>(docker.nodes).fill({ role: 'worker', runtime: 'docker', engine });
   }
-  const hollow = Array<NodeConfig>(hollowNodes).fill({ role: 'worker', runtime: 'hollow' });
+  const hollow = Array.from(
+    { length: hollowNodes },
+    (_, i): NodeConfig => ({ ...hollowNodeSettings?.[i], role: 'worker', runtime: 'hollow' }),
+  );
   const hosts = docker?.sockets.map((engine, i): NodeConfig => {
     return { role: 'worker', runtime: 'docker', engine, name: dockerNodeName(i), ip: nodeAddresses(i).nodeIp };
   });

@@ -2,16 +2,14 @@
 
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { makePki } from '../../cluster/config/pki.ts';
-import { makeCredentials } from '../../cluster/config/plan.ts';
-import { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
-import { createNodeHost } from '../../cluster/in-process/node-host.ts';
+import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { linuxMachine } from '../../cluster/processes/linux-node.ts';
 import { nodeProcess } from '../../cluster/processes/node.ts';
 import { sleep } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import { wallNow } from '../../env/scaled-clock.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { systemRandom } from '../../env/system-random.ts';
 import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { waitForNodes } from '../../lessons/runner/lifecycle.ts';
 import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
@@ -36,23 +34,16 @@ export async function startLinuxCluster(
   const blobs = disks.open('images');
   const fetch = typeof assets === 'string' ? outboundFetchVia(assets, 'packages') : undefined;
   const packages = { cache: disks.open('packages'), fetch };
-  const cluster = new InProcessCluster(
-    {
-      config,
-      credentials: makeCredentials(config, systemRandom),
-      pki: await makePki(config, wallNow()),
-      addons: true,
-    },
-    (events) => createNodeHost(events, (name) => disks.open(name)),
-  );
-  cluster.starters.node = nodeProcess(async (env, plan, node, progress, { killed }) => {
+  const nodes = nodeProcess(async (env, plan, node, progress, { killed }) => {
     const machine = await linuxMachine(env, plan, node, { assets, blobs, packages, progress, ...options });
     // There is no worker whose termination would end the emulator.
     if (killed) onAbort(killed, () => void machine.stop());
     return machine;
   });
+  const plan = { pki: await makePki(config, wallNow()), addons: true };
+  const cluster = startInProcessCluster({ config, host: nodeHost({ openDisk: disks.open }), nodes, plan });
   startFileServer(cluster.host.up(fileServer, 'node').env);
-  return cluster.startAll();
+  return cluster;
 }
 
 /** Waits until all nodes are ready, and rejects if one fails to start. Pass the result to `commandsFor` or `runShell`. */

@@ -81,7 +81,7 @@ export class DockerLink implements DockerClusterLink {
     const clock = new ScaledClock();
     // Not on `clock`, which a hidden tab delays by up to a minute.
     const fetchApi = watchHeldWrites(cluster, realClock, () => this.#reportHeldWrite());
-    const requests = new BridgeRequests({ fetch: fetchApi }, clock, cluster.frontKey, () => this.#notify());
+    const requests = new BridgeRequests({ fetch: fetchApi }, clock, cluster.plan.frontKey, () => this.#notify());
     this.#requests = requests;
     every(clock, retryIntervalMs, () => this.state === 'connected' && retryNodes(cluster));
     signal.addEventListener('abort', () => clock.close());
@@ -156,5 +156,5 @@ function resize(cluster: WorkerCluster, nodes: number): void {
 }
 
 function retryNodes(cluster: WorkerCluster): void {
-  for (const { name } of workerNodes(cluster.config)) cluster.retry(name);
+  for (const { name } of workerNodes(cluster.config)) cluster.table.retry(name);
 }

@@ -15,8 +15,8 @@ import {
 import { readResources } from '../config/node-resources.ts';
 import type { WorkerCluster } from './worker-cluster.ts';
 
-type Changeable = Pick<WorkerCluster, 'config' | 'addNode' | 'removeNode' | 'fetch' | 'faults'> &
-  Pick<Cluster, 'dockerLink'>;
+type Changeable = Pick<WorkerCluster, 'config' | 'addNode' | 'removeNode' | 'fetch'> &
+  Pick<Cluster, 'faults' | 'dockerLink'>;
 
 /** `keep` stores the configuration for the next visit. */
 export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) => void): NodePool {

@@ -132,6 +132,10 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const clockOffset = Math.max(0, Number(readSetting(clockKey) ?? 0) || 0);
   const seed = unusedSeed();
   const isFirstStart = seed !== undefined;
+  // A replay of `whatif` notices other edits itself.
+  const keepIfReplay = () => {
+    if (currentSandbox.slot === replaySlot) keepSandbox(currentSandbox.id);
+  };
   const cluster = startWorkerCluster(config, {
     // Without assets, a cluster has hollow nodes and no default add-ons.
     ...(image || dockerLink ? { assets: options.base } : {}),
@@ -150,6 +154,8 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     },
     localServer: dockerLink ? () => dockerLink.localServer() : localServer,
     seed,
+    onWrite: requestPersistence,
+    onEtcdWrite: keepIfReplay,
     // An existing cluster is usable before its nodes are, and restoring them would take half of two cores.
     controlPlaneFirst: Boolean(image) && !isFirstStart && !config.kubeadm && navigator.hardwareConcurrency <= 2,
   });
@@ -158,17 +164,11 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   if (image && isFirstStart && hasLinuxNodes && !isCached) void prefetchNodeImage(options.base, image);
   const storage = new PageStorage(cluster);
   cluster.storage = storage;
-  // A replay of `whatif` notices other edits itself.
-  const keepIfReplay = () => {
-    if (currentSandbox.slot === replaySlot) keepSandbox(currentSandbox.id);
-  };
   cluster.nodePool = nodePoolOf(cluster, (changed) => {
     keepIfReplay();
     writeSetting(configKey, JSON.stringify(changed));
   });
   cluster.dockerLink = dockerLink;
-  cluster.onWrite = requestPersistence;
-  cluster.onEtcdWrite = keepIfReplay;
 
   const ending = new AbortController();
   const { signal } = ending;
@@ -185,12 +185,12 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   const bridge = !mayUseLocalServer(currentSandbox)
     ? undefined
     : new PageBridge(cluster, new ScaledClock(), {
-        frontKey: cluster.frontKey,
+        frontKey: cluster.plan.frontKey,
         used(inUse) {
           hasExternalClients = inUse;
           updateVisibility();
         },
-        retry: (process) => cluster.retry(process),
+        retry: (process) => cluster.table.retry(process),
         addNode(node) {
           cluster.addNode(node);
           storeDockerHosts();

@@ -3,7 +3,9 @@
 import { fileServer } from '../../machine/file-server/address.ts';
 import type { ProcessRole } from '../config/config.ts';
 
-export const spawn: Record<ProcessRole, (name: string) => Worker> = {
+export type SpawnWorker = (name: string) => Worker;
+
+export const spawn: Record<ProcessRole, SpawnWorker> = {
   etcd: (name) => new Worker(new URL('../../../workers/etcd.ts', import.meta.url), { type: 'module', name }),
   'kube-apiserver': (name) =>
     new Worker(new URL('../../../workers/kube-apiserver.ts', import.meta.url), { type: 'module', name }),

@@ -26,6 +26,10 @@ export interface WorkerClusterOptions {
   seed?: number | undefined;
   /** Starts the nodes after the API server, which then has the CPU to itself. Not for static pods. */
   controlPlaneFirst?: boolean;
+  /** Called with each request that may change something. */
+  onWrite?: () => void;
+  /** Called with each write that bypasses the API server, as from etcdctl. */
+  onEtcdWrite?: () => void;
   /** The connection to Docker hosts and external etcd, if available. */
   localServer?: () => LocalServer | undefined;
 }

@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { nullDisk } from '../../env/null-disk.ts';
-import { createNodeHost } from './node-host.ts';
+import { Conductor } from '../../trace/conductor.ts';
+import { TraceLog } from '../../trace/log.ts';
+import { nodeHost } from './node-host.ts';
 
-const events = { trace() {}, arrived() {}, async roundTrip() {} };
+const context = { trace: new TraceLog(), conductor: new Conductor(), async roundTrip() {}, startTime: undefined };
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
@@ -12,8 +14,8 @@ test('a killed process cannot interfere with its successor', async () => {
     await new Promise((resolve) => setTimeout(resolve, name === 'in flight' ? 100 : 1));
     written.push(name);
   };
-  const host = createNodeHost(events, () => ({ ...nullDisk(), put }));
-  host.outside.serve('server:80', async () => new Response());
+  const host = nodeHost({ openDisk: () => ({ ...nullDisk(), put }) })(context);
+  host.up('server', 'node').env.network.serve('server:80', async () => new Response());
   const old = host.up('a', 'node').env;
   void old.disk.put('in flight', new Uint8Array());
   await vi.advanceTimersByTimeAsync(1);
@@ -31,14 +33,14 @@ test('a killed process cannot interfere with its successor', async () => {
 });
 
 test('injects message loss, delay and clock skew', async () => {
-  const host = createNodeHost(events, nullDisk);
+  const host = nodeHost()(context);
   const [a, b] = [host.up('a', 'node').env, host.up('b', 'node').env];
   const received: unknown[] = [];
   b.network.channel('test').onmessage = (_, message) => received.push(message);
   const channel = a.network.channel('test');
-  host.setFaults?.('b', { loss: 1 });
+  host.setFaults('b', { loss: 1 });
   channel.send('b', 'lost');
-  host.setFaults?.('b', { delay: 100, skew: 5000 });
+  host.setFaults('b', { delay: 100, skew: 5000 });
   channel.send('b', 'late');
   await vi.advanceTimersByTimeAsync(90);
   expect(received).toEqual([]);

@@ -7,29 +7,49 @@ import { withDiskFullFault } from '../../env/full-disk.ts';
 import { DiskFence } from '../../env/node/disk-fence.ts';
 import { LocalNetwork } from '../../env/node/local-network.ts';
 import { createNodeEnv } from '../../env/node/node-env.ts';
+import { nullDisk } from '../../env/null-disk.ts';
 import { type ProcessFaults, setFaultyClock } from '../../env/process-faults.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { createMemoryBlocks } from '../../env/simulated/memory-blocks.ts';
+import { systemRandom } from '../../env/system-random.ts';
 import { silentTrace } from '../../env/trace.ts';
+import type { HostContext, OpenHost } from '../assembly/host.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
-import type { Host, HostEvents, OpenDisk } from './host.ts';
+import { type OpenDisk, spawnInThread, type ThreadHost } from './thread-host.ts';
 
-/** Without `tracing`, components record nothing and wait at no gate, which saves CPU time and memory. */
-export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing = true): Host {
+export interface NodeHostOptions {
+  /** Default: disks that store nothing. */
+  openDisk?: OpenDisk;
+  /** Without it, components record nothing and wait at no gate, which saves CPU time and memory. Default: true. */
+  tracing?: boolean;
+  /** Set if a UI shares this thread. A request is a function call, so it would get trace events while it renders. */
+  defersTrace?: boolean;
+}
+
+export const nodeHost =
+  (options: NodeHostOptions = {}): OpenHost<ThreadHost> =>
+  (context) =>
+    createNodeHost(options, context);
+
+function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip }: HostContext): ThreadHost {
+  const { openDisk = nullDisk, tracing = true } = options;
+  const report = options.defersTrace ? queueMicrotask : (work: () => void) => work();
   const network = new LocalNetwork();
   const fence = new DiskFence();
   const blocks = createMemoryBlocks();
   const alive = new Map<string, { clock: ScaledClock; faults: ProcessFaults; kill: AbortController }>();
   const clock = new AdjustableClock({
-    roundTrip: events.roundTrip,
+    roundTrip,
     broadcast: (setting) => {
       for (const process of alive.values()) setFaultyClock(process.clock, setting, process.faults);
     },
   });
-  return {
+  const host: ThreadHost = {
     clock,
     timers: clock.clock,
-    outside: network.for('outside'),
+    random: systemRandom,
+    outside: { name: 'outside', fetch: network.for('outside').fetch },
+    spawn: (spec) => spawnInThread(host, conductor, spec),
     up(name, role) {
       const maxRate = role === 'etcd' ? 1 : undefined;
       const own = new ScaledClock(clock.setting, maxRate, dilatedClock);
@@ -43,14 +63,14 @@ export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing =
         disk: fence.guard(disk, kill.signal),
         sink: {
           append: (record) => {
-            if (!kill.signal.aborted) events.trace(record);
+            if (!kill.signal.aborted) report(() => trace.append([record]));
           },
           arrived: (id, record) => {
-            if (!kill.signal.aborted) events.arrived(name, id, record);
+            if (!kill.signal.aborted) report(() => conductor.arrived(name, id, record));
           },
         },
       });
-      return { env: tracing ? env : { ...env, trace: silentTrace() }, trace: env.trace, killed: kill.signal };
+      return { env: tracing ? env : { ...env, trace: silentTrace() }, gates: env.trace, killed: kill.signal };
     },
     down(name) {
       const process = alive.get(name);
@@ -71,4 +91,5 @@ export function createNodeHost(events: HostEvents, openDisk: OpenDisk, tracing =
     },
     close: () => clock.close(),
   };
+  return host;
 }

@@ -39,7 +39,7 @@ const bootstrapped = new Map<ClusterConfig, Promise<Bootstrapped>>();
 /** Bootstraps a cluster once, so that each run can start from a copy of its disks. */
 async function bootstrap(config: ClusterConfig): Promise<Bootstrapped> {
   const disks = createMemoryDisks();
-  const cluster = startSimulatedCluster({ config, openDisk: (process) => disks.open(process) });
+  const cluster = startSimulatedCluster({ openDisk: disks.open }, { config });
   const { simulation } = cluster;
   try {
     await simulation.finish(nodesReady(cluster), timeout);
@@ -72,11 +72,7 @@ export async function onReadyCluster(
   config = before,
 ): Promise<void> {
   const { disks, time } = await disksFor(before);
-  const cluster = startSimulatedCluster({
-    ...(config ? { config } : {}),
-    openDisk: (process) => disks.open(process),
-    simulation: { seed, ...(time === undefined ? {} : { start: time }) },
-  });
+  const cluster = startSimulatedCluster({ seed, openDisk: disks.open }, { config, state: { time } });
   try {
     await cluster.simulation.finish(nodesReady(cluster), timeout);
     if (before) await cluster.simulation.run(leaderElectionMs);

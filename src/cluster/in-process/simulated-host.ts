@@ -1,46 +1,110 @@
 // Hosts all processes in a simulation, whose clock advances only while it is run.
 
+import type { Network } from '../../env/network.ts';
+import { LocalNetwork } from '../../env/node/local-network.ts';
+import { nullDisk } from '../../env/null-disk.ts';
+import { seededRandom } from '../../env/random.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
-import type { Host, HostEvents, OpenDisk } from './host.ts';
+import { silentTrace } from '../../env/trace.ts';
+import type { Clock } from '../../lib/async/clock.ts';
+import type { HostedProcess, OpenHost } from '../assembly/host.ts';
+import { type OpenDisk, spawnInThread, type ThreadHost } from './thread-host.ts';
 
-export interface SimulatedHost extends Host {
+export interface SimulatedHost extends ThreadHost {
   readonly simulation: Simulation;
 }
 
-export function createSimulatedHost(
-  events: HostEvents,
-  openDisk: OpenDisk,
-  options: SimulationOptions = {},
-): SimulatedHost {
-  const simulation = new Simulation({ ...options, disk: openDisk, onTrace: events.trace, onArrived: events.arrived });
+export interface SimulatedHostOptions extends Pick<SimulationOptions, 'seed' | 'latency' | 'faults'> {
+  /** Default: disks that store nothing. */
+  openDisk?: OpenDisk;
+  /** Without it, components record nothing and wait at no gate. Default: true. */
+  tracing?: boolean;
+  /**
+   * "links": connections with random latency. "calls": a request is a function call, and watchers share the API
+   * server's parsed objects, which is much cheaper. Default: links.
+   */
+  network?: 'links' | 'calls';
+}
+
+/** Among calls, only writes take time. It keeps two controllers that undo each other's work from stopping the clock. */
+const writeLatencyMs = 1;
+
+function withWriteLatency(network: Network, clock: Pick<Clock, 'after'>): Network {
   return {
-    simulation,
-    timers: simulation,
-    outside: simulation.network.up('outside'),
-    clock: {
-      now: () => simulation.now(),
-      timeSync: simulation.timeSync,
-      rate: 1,
-      paused: false,
-      behind: 0,
-      slowdown: 1,
-      setRate: () => {},
-      fastForward: (milliseconds) => simulation.run(milliseconds),
-      subscribe: () => () => {},
-      setPaused: () => {},
+    ...network,
+    fetch(input, init) {
+      if ((init?.method ?? 'GET') === 'GET') return network.fetch(input, init);
+      return new Promise((resolve) => clock.after(writeLatencyMs, () => resolve(network.fetch(input, init))));
     },
-    up(name) {
-      const env = simulation.env(name);
-      const trace = simulation.gates(name);
-      if (!trace) throw new Error(`${name} has no trace`);
-      // The copy opens the disk once: each opening invalidates the previous handle.
-      return { env: { ...env }, trace };
-    },
-    down: (name) => simulation.kill(name),
-    setCut(a, b, cut) {
-      if (cut) simulation.network.cut(a, b);
-      else simulation.network.heal(a, b);
-    },
-    close() {},
   };
 }
+
+export const simulatedHost =
+  (options: SimulatedHostOptions = {}): OpenHost<SimulatedHost> =>
+  ({ trace, conductor, startTime }) => {
+    const { openDisk = nullDisk, tracing = true, network, ...simulationOptions } = options;
+    const simulation = new Simulation({
+      ...simulationOptions,
+      start: startTime,
+      disk: openDisk,
+      onTrace: (record) => trace.append([record]),
+      onArrived: (process, id, record) => conductor.arrived(process, id, record),
+    });
+    const calls = network === 'calls' ? new LocalNetwork(simulation, simulation.random) : undefined;
+    const outside = calls ? withWriteLatency(calls.for('outside'), simulation) : simulation.network.up('outside');
+    const kills = new Map<string, AbortController>();
+    const runs: HostedProcess[] = [];
+    const host: SimulatedHost = {
+      simulation,
+      timers: simulation,
+      random: seededRandom(simulation.seed),
+      outside: { name: 'outside', fetch: outside.fetch },
+      clock: {
+        now: () => simulation.now(),
+        timeSync: simulation.timeSync,
+        rate: 1,
+        paused: false,
+        behind: 0,
+        slowdown: 1,
+        setRate: () => {},
+        fastForward: (milliseconds) => simulation.run(milliseconds),
+        subscribe: () => () => {},
+        setPaused: () => {},
+      },
+      up(name) {
+        // The copy opens the disk once: each opening invalidates the previous handle.
+        const env = { ...simulation.env(name) };
+        if (calls) env.network = withWriteLatency(calls.for(name), env.clock);
+        if (!tracing) env.trace = silentTrace();
+        const kill = new AbortController();
+        kills.set(name, kill);
+        return { env, gates: simulation.gates(name)!, killed: kill.signal };
+      },
+      down(name) {
+        simulation.kill(name);
+        calls?.takeDown(name);
+        kills.get(name)?.abort();
+      },
+      spawn(spec) {
+        const run = spawnInThread(host, conductor, spec);
+        // etcd would write to its disk as it stops.
+        if (spec.role !== 'etcd') runs.push(run);
+        return run;
+      },
+      setCut(a, b, cut) {
+        if (calls) calls.setCut(a, b, cut);
+        else if (cut) simulation.network.cut(a, b);
+        else simulation.network.heal(a, b);
+      },
+      setFaults(name, faults) {
+        simulation.setFaults(name, faults);
+        calls?.setFaults(name, faults);
+      },
+      close() {
+        // A killed process can do no more. But Node.js retains an abort signal that has listeners until it aborts, and
+        // with it the whole cluster.
+        for (const run of runs.splice(0)) run.stop().catch(() => {});
+      },
+    };
+    return host;
+  };

@@ -33,7 +33,8 @@ export const apiServerProcess =
       named(role).find((name) => name.endsWith(env.name.replace('kube-apiserver', ''))) ?? `${role}-1`;
     // The client picks its initial endpoint with `random`. A static pod's server always starts with the first one.
     const random = settings ? { next: () => 0 } : env.random;
-    let etcd = createEtcdClient({ endpoints, fetch, clock: env.clock, random });
+    const openNetworkClient = () => createEtcdClient({ endpoints, fetch, clock: env.clock, random });
+    let etcd = host.connectEtcd?.(env, openNetworkClient) ?? openNetworkClient();
     if (settings?.encryption) {
       const { encryptingClient } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
       const client = encryptingClient(etcd, settings.encryption, env.random);

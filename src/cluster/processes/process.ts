@@ -1,6 +1,7 @@
 // How a process of the cluster is started, wherever it is hosted.
 
 import type { Env, Json, Running } from '../../env/env.ts';
+import type { EtcdClient } from '../../etcd/client/types.ts';
 import type { Damage } from '../../etcd/server/damage.ts';
 import type { Membership } from '../../etcd/server/inspect.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
@@ -44,9 +45,14 @@ export type Progress = (message: string, damage?: Damage, report?: MemberReport)
 /** The membership that an etcd member has applied, or that it is not a member and has exited. */
 export type MemberReport = { membership: Membership; index: number; isLeader: boolean } | 'removed';
 
+/** Returns an API server's etcd client, which is faster than the one that crosses the network. */
+export type ConnectEtcd = (env: Env, openNetworkClient: () => EtcdClient) => EtcdClient;
+
 /** Facilities that only some hosts provide. */
 export interface ProcessHost {
   openEmulator?: OpenEmulator;
+  /** For an API server whose etcd is in the same thread. */
+  connectEtcd?: ConnectEtcd | undefined;
   /** For a control-plane node. */
   supervisor?: NodeSupervisor | undefined;
   /** For a static pod's process: writes to the container's log, or to the audit log. */

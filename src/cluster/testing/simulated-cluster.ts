@@ -12,7 +12,7 @@ export const singleControlPlane = { controlPlane: { etcd: 1, apiServers: 1, cont
 /** The cluster is ready for every hook and test that is registered after this call. */
 export function useSimulatedCluster(overrides: Partial<ClusterConfig> = {}) {
   const config = { ...defaultClusterConfig, ...overrides };
-  const cluster = startSimulatedCluster({ config, openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
+  const cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open }, { config });
   const { fetch, simulation } = cluster;
   const pass = (seconds: number) => simulation.run(seconds * 1000);
   beforeAll(() => pass(20), 120_000);

@@ -13,6 +13,8 @@ export type MemberChange =
   | { type: 'remove'; ID: string }
   | { type: 'promote'; ID: string };
 
+export const defaultQuotaBytes = 2 * 1024 ** 3;
+
 export interface Backend {
   readonly clock: Clock;
   readonly random: Random;

@@ -28,8 +28,7 @@ export function summarizeEntry(entry: Entry, { store, attributes }: State): Entr
   if (kind === EntryKind.ConfChange)
     return { index, term, isConfiguration: true, ...summarizeChange(entry, attributes) };
   if (data === '') return { index, term, operation: 'no-op' };
-  // With `omitsCommands`, an entry has only its ID.
-  const command = JSON.parse(data.slice(data.indexOf(' ') + 1) || '{}') as Command;
+  const command = JSON.parse(data.slice(data.indexOf(' ') + 1)) as Command;
   const write = command.txn?.success?.find((op) => op.requestPut ?? op.requestDeleteRange);
   const put = command.put ?? write?.requestPut;
   const key = (put ?? command.deleteRange ?? write?.requestDeleteRange)?.key;

@@ -9,14 +9,13 @@ import type { AlarmMember, Member, MemberChangeResponse, ResponseHeader, StatusR
 import { EtcdError } from '../client/types.ts';
 import { etcdError } from '../errors.ts';
 import { allMembers } from '../raft/quorum.ts';
-import type { Backend, MemberChange } from './backend.ts';
+import { type Backend, defaultQuotaBytes, type MemberChange } from './backend.ts';
 import type { Command } from './commands.ts';
 import { handleCall, requestChange } from './leader-calls.ts';
 import type { EtcdMember } from './member.ts';
 import { takeSnapshot } from './snapshot.ts';
 
 const defaultProgressNotifyIntervalMs = 600_000;
-const defaultQuotaBytes = 2 * 1024 ** 3;
 const leaderCallTimeoutMs = 1000;
 
 const retriableErrors = ['notLeader', 'leaderChanged', 'timeout', 'deadlineExceeded'] as const;

@@ -35,8 +35,6 @@ export interface EtcdMemberConfig {
   foldsHistory?: boolean;
   /** Compresses snapshots and takes one every minute, so that the disk is small whenever the process is killed. */
   compressesDisk?: boolean;
-  /** Skips serializing commands. Only for a permanent single member whose disk discards writes. */
-  omitsCommands?: boolean;
   /** Called when the disk turns out to be unusable, and with each change of `state`. */
   onDamage?: (damage: Damage) => void;
   onTornTail?: (message: string) => void;

@@ -249,7 +249,7 @@ export class EtcdMember {
         confChanging: (change) => this.state.reconfigure(change),
         changed: () => this.changed(),
       },
-      { tag: randomHex(env.random, 6), timeout: this.timeout, omitsCommands: this.config.omitsCommands },
+      { tag: randomHex(env.random, 6), timeout: this.timeout },
     );
     this.replica = replica;
     this.snapshotAt = this.now();

@@ -38,8 +38,6 @@ export interface SnapshotData {
 export interface ReplicaOptions {
   tag: string;
   timeout: number;
-  /** No disk or peer reads the log, so entries hold only IDs. Commands stay in `pending`, with no timeout. */
-  omitsCommands?: boolean | undefined;
 }
 
 interface Pending {
@@ -82,7 +80,6 @@ export class Replica {
   private readonly tag: string;
   /** The request timeout in ms (etcd: 5 s plus two election timeouts). */
   private readonly timeout: number;
-  private readonly omitsCommands: boolean;
   private counter = 0;
   /** A disk write is in progress. */
   writing = false;
@@ -109,7 +106,6 @@ export class Replica {
     this.host = host;
     this.tag = options.tag;
     this.timeout = options.timeout;
-    this.omitsCommands = options.omitsCommands ?? false;
     this.applied = raft.log.applied;
   }
 
@@ -130,10 +126,10 @@ export class Replica {
       return;
     }
     const id = `${this.tag}.${++this.counter}`;
-    this.pending.set(id, { command, deadline: this.omitsCommands ? Infinity : this.host.now() + this.timeout, done });
+    this.pending.set(id, { command, deadline: this.host.now() + this.timeout, done });
     const proposal: Proposal = {
       id,
-      data: `${id} ${this.omitsCommands ? '' : JSON.stringify(command)}`,
+      data: `${id} ${JSON.stringify(command)}`,
       kind: EntryKind.Normal,
     };
     if (term !== undefined) proposal.term = term;

@@ -24,7 +24,7 @@ export function simulatedPrograms(cluster: SimulatedCluster): UserPrograms {
       const env = cluster.simulation.env(name);
       const running = runProgram(env, source, {
         server: apiServerUrl,
-        token: tokenOf(cluster['plan'], adminUser),
+        token: tokenOf(cluster.plan, adminUser),
         hostClock: env.clock,
         print: (text) => program.lines.push(text),
         onFailure: (message) => Object.assign(program, { state: 'failed', message }),

@@ -2,10 +2,13 @@
 
 import { mount } from 'svelte';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { startMemoryCluster } from '../../cluster/in-process/memory-cluster.ts';
+import type { ClusterConfig } from '../../cluster/config/config.ts';
+import { startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
 import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { collectGarbageAfterWork } from '../../env/gc.ts';
+import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { examplePath } from '../../explain/packet-path/example.ts';
 import { importEntries } from '../../files/archive.ts';
 import { FileTree } from '../../files/file-tree.ts';
@@ -45,6 +48,12 @@ async function replay(
   return error;
 }
 
+/** A throwaway cluster in the page's own thread, with hollow nodes. */
+function startFigureCluster(config: ClusterConfig, seed: number | undefined) {
+  const host = nodeHost({ openDisk: createMemoryDisks().open, defersTrace: true });
+  return startInProcessCluster({ config, host, seed });
+}
+
 export async function mountFigure(target: Element, kubectl: () => Promise<KubectlModule>): Promise<void> {
   const guarded = prepareForTranslation();
   if (!isSecureContext)
@@ -53,7 +62,7 @@ export async function mountFigure(target: Element, kubectl: () => Promise<Kubect
   const workspace = new Workspace({ kubectl, files: filesOf(recipe) });
   workspace.commands.internet = () => ({ web: () => Promise.reject(new Error('a figure has no internet access')) });
   if (isExample && workspace.layout.view === 'network') workspace.latestPath.set(examplePath);
-  const cluster = startMemoryCluster(recipe.config, recipe.seed);
+  const cluster = startFigureCluster(recipe.config, recipe.seed);
   const noteWork = collectGarbageAfterWork(eventsPerCollection);
   cluster.trace.subscribe((events) => noteWork(events.length));
   workspace.adopt(cluster);

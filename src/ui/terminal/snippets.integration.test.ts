@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSnippets, snippetFiles, unseen } from '../../../test/fixtures/corpus/snippets.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { FileTree } from '../../files/file-tree.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
@@ -30,7 +31,7 @@ beforeAll(async () => {
       nodes: [{ role: 'control-plane' }, { role: 'worker', runtime: 'hollow' }, { role: 'worker', runtime: 'hollow' }],
       controlPlane: { etcd: 1, apiServers: 1, controllerManagers: 1, schedulers: 1 },
     },
-    openDisk: (name) => disks.open(name),
+    host: nodeHost({ openDisk: disks.open }),
   });
   const ready = async () => {
     const response = await cluster.fetch('/api/v1/nodes').catch(() => undefined);

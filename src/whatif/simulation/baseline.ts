@@ -11,8 +11,7 @@ import { rewindFailingContainers } from './failing-containers.ts';
 import { nodeRotation } from './node-rotation.ts';
 import { Placer } from './placement.ts';
 import { settle, staysHealthy } from './settle.ts';
-import { SimulatedWorld, type Snapshot } from './simulated-world.ts';
-import { isApiObject } from './store.ts';
+import { isApiObject, SimulatedWorld, type Snapshot } from './simulated-world.ts';
 import type { World } from './world.ts';
 
 export interface Baseline {

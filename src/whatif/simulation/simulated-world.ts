@@ -1,24 +1,33 @@
-// A World's processes and its stored state. It has no kube-proxies: an experiment computes what they would choose.
+// A World's cluster and its stored state. It has no kube-proxies: an experiment computes what they would choose.
 
 import type { Pod } from '../../api/generated/types.ts';
 import type { KubernetesObject, Resource } from '../../client/index.ts';
-import { allNodes, type ClusterConfig, type ProcessRole, processes } from '../../cluster/config/config.ts';
-import { type ClusterPlan, makeCredentials, processSeed } from '../../cluster/config/plan.ts';
+import { type AssembledCluster, assembleCluster } from '../../cluster/assembly/assemble.ts';
+import { allNodes, type ClusterConfig, type ProcessRole } from '../../cluster/config/config.ts';
+import type { ClusterPlan } from '../../cluster/config/plan.ts';
+import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
+import { Mirror } from '../../cluster/in-process/mirror.ts';
+import { type SimulatedHost, simulatedHost } from '../../cluster/in-process/simulated-host.ts';
 import { hollowCapacity } from '../../cluster/processes/hollow-capacity.ts';
-import { requestsTo } from '../../cluster/requests.ts';
+import type { StartProcess } from '../../cluster/processes/process.ts';
 import { createHollowNode, type HollowNode } from '../../cri/hollow/index.ts';
 import type { RuntimeSnapshot } from '../../cri/hollow/runtime.ts';
 import type { Env, Running } from '../../env/env.ts';
-import { nullDisk } from '../../env/null-disk.ts';
-import { withSeed } from '../../env/seeded-topics.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
-import { silentTrace } from '../../env/trace.ts';
+import type { Simulation } from '../../env/simulated/simulation.ts';
 import type { CycleRecord } from '../../env/trace-payloads/scheduling.ts';
 import type { SelectNode } from '../../scheduler/scheduling/algorithm.ts';
-import { failedCyclesTrace, runApiServer, runControllerManager, runKubelet, runScheduler } from './components.ts';
+import { apiServer, controllerManager, failedCyclesTrace, runKubelet, scheduler } from './components.ts';
 import { WorldNetwork } from './network.ts';
-import { Store, type StoredObject } from './store.ts';
 import type { World, WorldChange } from './world.ts';
+
+interface StoredObject {
+  key: string;
+  value: string;
+  /** `value`, parsed once for all the worlds that start from it. */
+  object: KubernetesObject;
+}
+
+export const isApiObject = ({ key }: { key: string }): boolean => key.startsWith('/registry/');
 
 /** All the state that outlives a World's processes. */
 export interface Snapshot {
@@ -41,15 +50,15 @@ export interface WorldOptions {
 export class SimulatedWorld implements World {
   readonly simulation: Simulation;
   readonly fetch: World['fetch'];
-  readonly faults = { kill: (name: string) => this.#kill(name), start: (name: string) => void this.#start(name) };
+  readonly faults: World['faults'];
+  readonly processes: World['processes'];
   /** For a scheduler that starts later. Experiments leave it unset, as a replay's scheduler has none. */
   selectNode: SelectNode | undefined;
-  readonly #options: WorldOptions;
-  readonly #plan: ClusterPlan;
-  readonly #processes: { name: string; role: ProcessRole }[];
-  readonly #store: Store;
+  readonly #cluster: AssembledCluster<StartProcess, SimulatedHost>;
+  readonly #store = new MemoryStore();
+  readonly #mirror = new Mirror();
   readonly #network = new WorldNetwork();
-  readonly #running = new Map<string, Promise<Running | undefined>>();
+  readonly #stopped = new AbortController();
   readonly #runtimes = new Map<string, HollowNode['runtime']>();
   /** Each is used once, because a node that is started again has lost its containers. */
   readonly #unrestored: Map<string, RuntimeSnapshot>;
@@ -58,36 +67,45 @@ export class SimulatedWorld implements World {
   readonly #listeners = new Set<(change: WorldChange) => void>();
 
   /** Starts nothing: call `start`. */
-  constructor(options: WorldOptions) {
-    const { config, seed, snapshot } = options;
-    this.#options = options;
-    this.simulation = new Simulation({ seed, start: snapshot?.now, disk: nullDisk });
-    this.#plan = { config, credentials: makeCredentials(config, this.simulation.random) };
-    this.#processes = processes(config);
+  constructor({ config, controllers, seed, seedsTopics, snapshot }: WorldOptions) {
+    const connected =
+      (start: StartProcess): StartProcess =>
+      (env, ...rest) =>
+        start({ ...env, network: this.#network.connect(env) }, ...rest);
+    const trace = failedCyclesTrace(this.#failedCycles);
+    this.#cluster = assembleCluster({
+      config,
+      host: simulatedHost({ seed, network: 'calls', tracing: false }),
+      store: this.#store,
+      components: {
+        'kube-apiserver': apiServer,
+        'kube-controller-manager': connected(controllerManager(controllers)),
+        'kube-scheduler': connected((env, ...rest) => scheduler(this.selectNode)({ ...env, trace }, ...rest)),
+      },
+      nodes: connected((env, plan, _, host) => this.#launchNode(env, plan, host?.killed)),
+      state: { time: snapshot?.now, entries: snapshot?.contents },
+      seed: seedsTopics ? seed : undefined,
+    });
+    this.simulation = this.#cluster.host.simulation;
+    this.fetch = this.#cluster.fetch;
+    this.faults = this.#cluster.faults;
+    this.processes = this.#cluster.processes;
     this.#unrestored = new Map(snapshot?.runtimes);
-    const outside = this.simulation.env('outside');
-    this.fetch = requestsTo(this.#network.connect(outside).fetch, this.#plan).fetch;
-    this.#store = new Store(outside, snapshot?.contents ?? []);
-    this.#store.mirror.onChange(({ object, gone }) => {
+    for (const { key, object } of snapshot?.contents.filter(isApiObject) ?? []) this.#mirror.add(key, object);
+    this.#store.feed(this.#mirror, this.#stopped.signal);
+    this.#mirror.onChange(({ object, gone }) => {
       if (object.kind === 'Pod') this.#network.observe(object as Pod);
       this.#notify({ type: 'object', kind: object.kind ?? '', object, deleted: gone });
     });
   }
 
   /** Starts the processes of these roles, one role after the other. */
-  async start(...roles: ProcessRole[]): Promise<void> {
-    for (const role of roles) {
-      const names = this.#processes.filter((each) => each.role === role).map(({ name }) => name);
-      await this.simulation.finish(Promise.all(names.map((name) => this.#start(name))));
-    }
-  }
-
-  processes(): readonly { name: string; role: string }[] {
-    return this.#processes;
+  start(...roles: ProcessRole[]): Promise<void> {
+    return this.simulation.finish(this.#cluster.launch(...roles));
   }
 
   all<T extends KubernetesObject>(resource: Resource<T>): readonly T[] {
-    return this.#store.mirror.all(resource);
+    return this.#mirror.all(resource);
   }
 
   isServing(podUid: string): boolean {
@@ -106,15 +124,15 @@ export class SimulatedWorld implements World {
   snapshot(): Snapshot {
     return {
       now: this.simulation.now(),
-      contents: this.#store.contents(),
+      contents: this.#store.entries().map(({ key, value }) => ({ key, value, object: JSON.parse(value) })),
       runtimes: new Map([...this.#runtimes].map(([name, runtime]) => [name, runtime.snapshot()])),
     };
   }
 
   async stop(): Promise<void> {
     this.#listeners.clear();
-    this.#store.stop();
-    for (const name of [...this.#running.keys()]) this.#kill(name);
+    this.#stopped.abort();
+    await this.#cluster.stop();
   }
 
   #notify(change: WorldChange): void {
@@ -127,26 +145,6 @@ export class SimulatedWorld implements World {
     this.#notify({ type: 'serving', podUid });
   }
 
-  #roleOf(name: string): ProcessRole {
-    const role = this.#processes.find((each) => each.name === name)?.role;
-    if (!role) throw new Error(`${name} is not a process of this cluster`);
-    return role;
-  }
-
-  #kill(name: string): void {
-    const role = this.#roleOf(name);
-    const running = this.#running.get(name);
-    if (!running) return;
-    this.#running.delete(name);
-    this.simulation.kill(name);
-    this.#network.disconnect(name);
-    // It can do no more without its clock and network. But Node.js retains an abort signal that has listeners until it
-    // aborts, and with it the whole World.
-    running.then((process) => process?.stop()).catch(() => {});
-    if (role === 'etcd') this.#store.isRunning = false;
-    if (role === 'node') this.#powerOff(name);
-  }
-
   #powerOff(node: string): void {
     const runtime = this.#runtimes.get(node)!;
     this.#runtimes.delete(node);
@@ -154,42 +152,8 @@ export class SimulatedWorld implements World {
     for (const podUid of runtime.servingPods()) this.#setServing(podUid, false);
   }
 
-  #start(name: string): Promise<Running | undefined> {
-    const running = this.#running.get(name) ?? this.#launch(name, this.#roleOf(name));
-    this.#running.set(name, running);
-    return running;
-  }
-
-  async #launch(name: string, role: ProcessRole): Promise<Running | undefined> {
-    const env = this.#envOf(name, role);
-    switch (role) {
-      case 'etcd':
-        this.#store.isRunning = true;
-        return undefined;
-      case 'kube-apiserver':
-        return runApiServer(env, this.#plan, this.#store.connect(env));
-      case 'kube-controller-manager':
-        return runControllerManager(env, this.#plan, this.#options.controllers);
-      case 'kube-scheduler':
-        return runScheduler(env, this.#plan, this.selectNode);
-      case 'node':
-        return this.#launchNode(env);
-    }
-  }
-
-  #envOf(name: string, role: ProcessRole): Env {
-    const { seed, seedsTopics } = this.#options;
-    const base = this.simulation.env(name);
-    return {
-      ...base,
-      trace: role === 'kube-scheduler' ? failedCyclesTrace(this.#failedCycles) : silentTrace(),
-      random: seedsTopics ? withSeed(base.random, processSeed(seed, name, role)) : base.random,
-      network: this.#network.connect(base),
-    };
-  }
-
-  #launchNode(env: Env): Promise<Running> {
-    const node = allNodes(this.#plan.config).find(({ name }) => name === env.name)!;
+  #launchNode(env: Env, plan: ClusterPlan, killed: AbortSignal | undefined): Promise<Running> {
+    const node = allNodes(plan.config).find(({ name }) => name === env.name)!;
     const machine = createHollowNode(env, { capacity: hollowCapacity(node) });
     const { runtime } = machine;
     runtime.onServingChange = (podUid) => this.#setServing(podUid, runtime.isServing(podUid));
@@ -199,6 +163,7 @@ export class SimulatedWorld implements World {
     this.#unrestored.delete(node.name);
     if (snapshot) runtime.restore(snapshot);
     for (const podUid of runtime.servingPods()) this.#setServing(podUid, true);
-    return runKubelet(env, this.#plan, node, machine);
+    killed?.addEventListener('abort', () => this.#powerOff(node.name));
+    return runKubelet(env, plan, node, machine);
   }
 }

@@ -1,5 +1,6 @@
 // Data stored by earlier versions opens intact: test/fixtures/format-*.
 
+import { nodeHost } from '../../../src/cluster/in-process/node-host.ts';
 import 'fake-indexeddb/auto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -87,7 +88,9 @@ async function restoreProfile({ databases }: Profile): Promise<void> {
 
 test("a browser profile's databases of format 1", async () => {
   await restoreProfile(JSON.parse(fixture('browser-profile.json.br').toString()) as Profile);
-  const cluster = startInProcessCluster({ openDisk: (name) => openIndexedDbDisk(`drydock/drydock/${name}`) });
+  const cluster = startInProcessCluster({
+    host: nodeHost({ openDisk: (name) => openIndexedDbDisk(`drydock/drydock/${name}`) }),
+  });
   try {
     await expect
       .poll(

@@ -13,7 +13,7 @@ const read = (name: string) => readFileSync(join(lessonFolder, name), 'utf8');
 
 test('the controller creates pods and, once completed, scales down and reports status', async () => {
   const disks = createMemoryDisks();
-  const cluster = startSimulatedCluster({ openDisk: (process) => disks.open(process), simulation: { seed: 1 } });
+  const cluster = startSimulatedCluster({ openDisk: disks.open });
   const { simulation } = cluster;
   const request = async (path: string, method = 'GET', body?: object) => {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';

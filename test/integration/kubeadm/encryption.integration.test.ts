@@ -46,13 +46,12 @@ const addFlags = (more = '') =>
 const serving = () => c.eventually(() => c.ok('kubectl get --raw /livez'));
 
 async function reboot(changeDisk = async (_: Disk) => {}): Promise<void> {
-  const { starters } = c.cluster;
-  const startNode = starters.node;
-  starters.node = (env, ...rest) => changeDisk(env.disk).then(() => startNode(env, ...rest));
-  c.cluster.faults.kill('controlplane');
-  c.cluster.faults.start('controlplane');
+  const { faults, host } = c.cluster;
+  faults.kill('controlplane');
+  await c.run(changeDisk(host.up('controlplane', 'node').env.disk));
+  host.down('controlplane');
+  faults.start('controlplane');
   await c.sleep(5000);
-  starters.node = startNode;
 }
 
 async function configure(...providers: string[]): Promise<void> {

@@ -6,15 +6,12 @@ import type { Node } from '../../../src/api/generated/types.ts';
 import { isReady } from '../../../src/api/helpers/readiness.ts';
 import { allNodes, type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
 import type { ClusterPki } from '../../../src/cluster/config/pki.ts';
-import { makeCredentials } from '../../../src/cluster/config/plan.ts';
-import type { OpenDisk } from '../../../src/cluster/in-process/host.ts';
-import { type InProcessCluster, SimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
-import { createSimulatedHost } from '../../../src/cluster/in-process/simulated-host.ts';
+import { type InProcessCluster, startSimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
+import type { OpenDisk } from '../../../src/cluster/in-process/thread-host.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
 import { hollowMachine, nodeProcess } from '../../../src/cluster/processes/node.ts';
 import { sleep } from '../../../src/env/clock.ts';
 import type { FetchFile } from '../../../src/env/download.ts';
-import { seededRandom } from '../../../src/env/random.ts';
 import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
 import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
@@ -104,12 +101,11 @@ interface HollowOptions extends Pick<Options, 'seed' | 'programs'> {
 /** Boots hollow nodes in virtual time, and waits for nothing. */
 export async function startHollow(config: ClusterConfig, options: HollowOptions) {
   const { seed = 1, programs, openDisk = createMemoryDisks().open, resume } = options;
-  const credentials = makeCredentials(config, seededRandom(seed));
-  const cluster = new SimulatedCluster({ config, credentials, ...(resume?.pki && { pki: resume.pki }) }, (events) =>
-    createSimulatedHost(events, openDisk, { seed, ...(resume && { start: resume.now }) }),
+  const nodes = nodeProcess(async (env, plan, node) => hollowMachine(env, plan, node, programs));
+  const cluster = startSimulatedCluster(
+    { seed, openDisk },
+    { config, nodes, state: { time: resume?.now }, plan: resume?.pki ? { pki: resume.pki } : {} },
   );
-  cluster.starters.node = nodeProcess(async (env, plan, node) => hollowMachine(env, plan, node, programs));
-  cluster.startAll();
   return harness(cluster, config, 'hollow', await virtualTime(cluster.simulation));
 }
 

@@ -11,7 +11,7 @@ import { type Incarnation, Wire } from '../../../src/assignments/simulation/wire
 import { nodes } from '../../../src/client/index.ts';
 import { startControllerManager } from '../../../src/controllers/index.ts';
 import { pick, randomInt, seededRandom } from '../../../src/env/random.ts';
-import { Simulation } from '../../../src/env/simulated/simulation.ts';
+import type { Simulation } from '../../../src/env/simulated/simulation.ts';
 import { RandomFaults } from './faults.ts';
 import { type Scenario, type Stage, times } from './scenario.ts';
 import { completions, daemons, disks, ordinals } from './scenarios-identities.ts';
@@ -101,14 +101,14 @@ function runManager(
 
 /** Runs one seed. Errors include the seed and the run's log. */
 export async function runLoops(seed: number, { faults = true, story = scenarioOf(seed) } = {}): Promise<void> {
-  const simulation = new Simulation({ seed });
+  const server = await startServer(seed);
+  const { simulation } = server;
   const random = seededRandom(seed ^ 0x5eed);
   const began = simulation.now();
   const log: string[] = [];
   const note = (text: string) => log.push(`${((simulation.now() - began) / 1000).toFixed(3)} s: ${text}`);
   const broken: string[] = [];
   const leadership = faults ? pick(random, ['flapping', 'split', ...times(10, () => 'one')]) : 'one';
-  const server = await startServer(simulation);
   const ended = new AbortController();
   const stage = stageOf(
     simulation,

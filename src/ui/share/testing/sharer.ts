@@ -28,7 +28,7 @@ const config = {
 
 export async function open(seed: number) {
   const disks = createMemoryDisks();
-  const cluster = startSimulatedCluster({ config, openDisk: (process) => disks.open(process), simulation: { seed } });
+  const cluster = startSimulatedCluster({ seed, openDisk: disks.open }, { config });
   onTestFinished(() => cluster.stop());
   const { simulation } = cluster;
   const history = new History();

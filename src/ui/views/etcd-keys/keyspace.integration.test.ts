@@ -5,7 +5,7 @@ import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { readHistory } from './history.ts';
 import { findEntry, Keyspace } from './keyspace.ts';
 
-const cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open, simulation: { seed: 1 } });
+const cluster = startSimulatedCluster({ openDisk: createMemoryDisks().open });
 const { simulation } = cluster;
 const api = etcdApi(cluster, 'etcd-1');
 const keyspace = new Keyspace(api);

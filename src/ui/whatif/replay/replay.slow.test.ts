@@ -48,7 +48,7 @@ async function start({ config, state, nodes }: ReplayPlan) {
   expect(parseClusterConfig(JSON.stringify(config))).toEqual({ config });
   const disks = createMemoryDisks();
   await restoreMembers(startingBackup({ state, nodes }, now), config, disks.open);
-  const cluster = startSimulatedCluster({ config, openDisk: disks.open, simulation: { seed: 1, start: now } });
+  const cluster = startSimulatedCluster({ openDisk: disks.open }, { config, state: { time: now } });
   const { simulation } = cluster;
   const clock = {
     ...cluster.clock,

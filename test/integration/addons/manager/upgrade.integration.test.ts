@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { coreDns } from '../../../../src/addons/coredns/addon.ts';
 import type { Deployment } from '../../../../src/api/generated/types.ts';
-import { controllerManagerProcess } from '../../../../src/cluster/processes/kube-controller-manager.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
@@ -16,13 +15,14 @@ beforeAll(async () => {
 });
 afterAll(() => c.stop());
 
+const leaseExpiryMs = 18_000;
+
 /** Restarts the add-on manager, with the page's default add-ons. */
 async function restart() {
-  c.cluster.starters['kube-controller-manager'] = (env, plan, progress) =>
-    controllerManagerProcess({ leaderElect: false })(env, { ...plan, addons: true }, progress);
+  c.cluster.plan.addons = true;
   c.cluster.faults.kill('kube-controller-manager-1');
   c.cluster.faults.start('kube-controller-manager-1');
-  await c.sleep(8000);
+  await c.sleep(leaseExpiryMs + 8000);
 }
 
 const dns = async () => (await c.get<Deployment>('deploy coredns -n kube-system')).spec;

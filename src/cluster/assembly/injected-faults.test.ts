@@ -1,9 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { createMemoryDisks } from '../env/simulated/memory-disk.ts';
-import { startInProcessCluster } from './in-process/in-process-cluster.ts';
+import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { startInProcessCluster } from '../in-process/in-process-cluster.ts';
+import { nodeHost } from '../in-process/node-host.ts';
 
 test('a fault is traced only if it changes something', () => {
-  const cluster = startInProcessCluster({ openDisk: createMemoryDisks().open });
+  const cluster = startInProcessCluster({ host: nodeHost({ openDisk: createMemoryDisks().open }) });
   onTestFinished(() => cluster.stop());
   const { faults, trace } = cluster;
   const before = trace.events().length;

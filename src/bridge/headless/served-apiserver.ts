@@ -1,0 +1,86 @@
+// The API server of a headless cluster, and the HTTPS gateway in front of it, which responds with 503 while the server
+// is down.
+
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { defaults } from '../../apiserver/config.ts';
+import { type ApiServer, startApiServer } from '../../apiserver/index.ts';
+import { adminUser } from '../../cluster/config/plan.ts';
+import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
+import type { Clock } from '../../env/clock.ts';
+import type { Handler } from '../../env/network.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { toFetchArguments } from '../../lib/http/http-link.ts';
+import { failure } from '../gateway/cluster-stream.ts';
+import { openHttpsGateway } from '../gateway/https-gateway.ts';
+import { servingNames } from '../gateway/serving-names.ts';
+import { createPacer } from '../gateway/watch-pacer.ts';
+import { fetchWithCa, secureConnection } from '../outbound/tls-client.ts';
+import { parseTokenFile, readAdmissionFile, type ServeOptions } from './options.ts';
+import type { Pki } from './pki-file.ts';
+
+const apiServerName = 'kube-apiserver-1';
+const defaultCompactionIntervalMs = 300_000;
+
+/** Start `process` first, and then call `listen`. */
+export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: Clock) {
+  const frontKey = randomBytes(16).toString('hex');
+  const { etcdServers: endpoints } = options;
+  let server: ApiServer | undefined;
+  let disconnect = () => {};
+
+  // Nothing rewinds a headless cluster, so etcd is compacted periodically, as upstream does.
+  const start: typeof startApiServer = async (env, { history: _, ...config }) => {
+    const { authority, adminToken } = pkiOf();
+    const started = await startApiServer(env, {
+      ...config,
+      tokens: [
+        { token: adminToken, user: adminUser, groups: ['system:masters'] },
+        ...config.tokens,
+        ...(options.tokenAuthFile ? parseTokenFile(readFileSync(options.tokenAuthFile, 'utf8')) : []),
+      ],
+      caBundle: authority.certificate,
+      frontKey,
+      authorizationMode: options.authorizationMode,
+      ...(options.admissionConfigFile && { admission: readAdmissionFile(options.admissionConfigFile) }),
+      compactionInterval: options.compactionInterval ?? defaultCompactionIntervalMs,
+      fetch: fetchWithCa,
+      secure: secureConnection,
+      pace: createPacer(clock),
+    });
+    server ??= started;
+    const stop = () => {
+      if (server === started) {
+        server = undefined;
+        disconnect();
+      }
+      return started.stop();
+    };
+    return { ...started, stop };
+  };
+
+  async function listen(cluster: InProcessCluster) {
+    const { authority } = pkiOf();
+    // The direct call is faster, but injected faults apply only on the network.
+    const handle: Handler = (request) =>
+      server && !cluster.faults.troubles.has(apiServerName) ? server.handle(request) : overNetwork(cluster, request);
+    const { bindAddress: host, port } = options;
+    const { names, addresses } = servingNames(host);
+    // Pods on Docker nodes also reach it at the address of its endpoint, as Prometheus does.
+    const tls = await authority.issueServer(names, [...addresses, defaults.advertiseAddress]);
+    const clientAuth = { ca: authority.certificate, frontKey };
+    const gateway = await openHttpsGateway({ host, port, ...tls, clientAuth, clock, handler: handle });
+    disconnect = gateway.disconnect;
+    return { ...gateway, handle };
+  }
+
+  return { process: apiServerProcess(start, endpoints.length > 0 ? { endpoints, fetch } : undefined), listen };
+}
+
+async function overNetwork({ host }: InProcessCluster, request: Request): Promise<Response> {
+  const { url, init } = await toFetchArguments(request);
+  return host.outside
+    .fetch(url, { ...init, headers: [...request.headers] })
+    .catch((error) => failure(503, 'ServiceUnavailable', messageOf(error)));
+}
