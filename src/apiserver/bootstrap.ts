@@ -1,8 +1,10 @@
 // Creates a cluster's initial objects: system namespaces, default RBAC, priority classes, flow control and the
 // kubernetes Service (pkg/controlplane, rbac bootstrappolicy, scheduling bootstrap).
 
+import { writeLists } from '../api/serializer/decode.ts';
 import { ignoreAlreadyExists } from '../api/status.ts';
 import { rfc3339 } from '../env/clock.ts';
+import { BufferedRequest } from '../lib/http/buffered-http.ts';
 import { group as apiRegistration, builtInApiServices } from './apiregistration/objects.ts';
 import { defaultRoles } from './auth/default-roles.ts';
 import { addMissing, type DefaultRole, refersElsewhere } from './auth/reconcile-roles.ts';
@@ -10,6 +12,7 @@ import { defaults } from './config.ts';
 import { flowSchemas, priorityLevels } from './flowcontrol/defaults.ts';
 import { deepCopy, type KubeObject } from './object.ts';
 import { addressAt, ipRange } from './registry/ip-range.ts';
+import type { Registry } from './registry/registry.ts';
 import type { ResourceInfo } from './registry/resource.ts';
 import { loopbackUser, type RequestContext } from './request/context.ts';
 import { trackWrite } from './request/managed-fields.ts';
@@ -21,6 +24,7 @@ import { retryTransient } from './storage/retry.ts';
 type Dependencies = Pick<Core, 'env' | 'config' | 'catalog'>;
 
 const rbac = 'rbac.authorization.k8s.io';
+const ownWriter = { manager: 'kube-apiserver', subresource: '' };
 const namespaces = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 /** A context for the server's own writes. */
@@ -28,7 +32,7 @@ export function ownContext(core: Pick<Core, 'env'>, method: string, path: string
   const url = new URL(path, 'http://localhost');
   return {
     env: core.env,
-    request: new Request(url, { method }),
+    request: new BufferedRequest(url.href, { method, headers: [], content: '' }).asRequest,
     url,
     info: parseRequestInfo(method, url),
     user: loopbackUser,
@@ -80,7 +84,7 @@ export async function ensure(
   if (await registry.find(namespace, name)) return;
   const context = ownContext(core, 'POST', collectionPath(group, registry.resource, namespace));
   const time = rfc3339(core.env.clock.now());
-  trackWrite(registry.resource, object, undefined, { manager: 'kube-apiserver', subresource: '', time });
+  trackWrite(registry.resource, object, undefined, { ...ownWriter, time });
   registry.fillSystemFields(object, context);
   await registry.create(object, context, { dryRun: false }).catch(ignoreAlreadyExists);
 }
@@ -88,6 +92,35 @@ export async function ensure(
 /** Creates the missing objects, retrying while etcd is unavailable. */
 export function bootstrap(core: Dependencies): Promise<void> {
   return retryTransient(core.env.clock, () => createMissing(core));
+}
+
+let preparedRoles: { resource: string; object: DefaultRole }[] | undefined;
+
+/**
+ * The default roles and bindings as they are stored, except for UIDs and times. They are most of the initial objects
+ * and the same in every cluster, so they are prepared once, never mutated, and validated only by a test.
+ */
+function prepareRoles({ catalog }: Dependencies) {
+  preparedRoles ??= Object.entries(defaultRoles()).flatMap(([resource, objects]) => {
+    const info = catalog.registry(rbac, resource).resource;
+    return objects.map((object) => {
+      trackWrite(info, object as KubeObject, undefined, { ...ownWriter, time: '' });
+      writeLists(info.type, object as KubeObject, true);
+      return { resource, object };
+    });
+  });
+  return preparedRoles;
+}
+
+/** Does nothing if another API server has just created it. */
+async function createRole(core: Pick<Core, 'env'>, registry: Registry, prepared: DefaultRole): Promise<void> {
+  const { name, namespace = '' } = prepared.metadata;
+  const context = ownContext(core, 'POST', collectionPath(rbac, registry.resource, namespace));
+  const time = rfc3339(core.env.clock.now());
+  const managedFields = prepared.metadata.managedFields?.map((entry) => ({ ...entry, time }));
+  const object = { ...prepared, metadata: { ...prepared.metadata, managedFields } } as KubeObject;
+  registry.fillSystemFields(object, context);
+  await registry.store.create(registry.key(namespace, name), object, registry.observer(context, 'create'));
 }
 
 /** Creates a default role or binding, or brings it up to date. */
@@ -102,7 +135,7 @@ async function ensureRole(core: Pick<Core, 'env' | 'catalog'>, resource: string,
     if (!addMissing(existing, wanted)) return;
     return updateOwn<DefaultRole>(core, rbac, resource, name, '', (it) => void addMissing(it, wanted), namespace);
   }
-  await ensure(core, rbac, resource, wanted as unknown as KubeObject);
+  await createRole(core, registry, wanted);
 }
 
 async function createMissing(core: Dependencies): Promise<void> {
@@ -116,9 +149,7 @@ async function createMissing(core: Dependencies): Promise<void> {
         spec: { finalizers: ['kubernetes'] },
       }),
     ),
-    ...Object.entries(minimal ? {} : defaultRoles()).flatMap(([resource, objects]) =>
-      objects.map((object) => ensureRole(core, resource, object)),
-    ),
+    ...(minimal ? [] : prepareRoles(core)).map(({ resource, object }) => ensureRole(core, resource, object)),
     ...priorityClasses.map(({ name, value, description }) =>
       ensure(core, 'scheduling.k8s.io', 'priorityclasses', {
         apiVersion: 'scheduling.k8s.io/v1',

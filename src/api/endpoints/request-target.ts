@@ -6,6 +6,8 @@ import { type ApiError, newBadRequest, newPathNotFound } from '../status.ts';
 
 const objectSegment = /^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/[^/]+\/)?[^/]+\/(?<name>[^/]+)$/;
 const proxyPrefix = /^\/api\/v1\/(?:nodes|namespaces\/[^/]+\/(?:pods|services))\/[^/]+\/proxy\//;
+/** Nearly every target: no segment is empty, escaped or starts with a dot. */
+const plainTarget = /^(?:\w+:\/\/[^/?]*)?(?:\/\w[\w.:-]*)+(?:\?|$)/;
 const originOrQuery = /^\w+:\/\/[^/]*|\?.*/g;
 const encodedDot = /%2e/gi;
 /** A "." or ".." segment, an empty segment, a backslash or "#". */
@@ -13,7 +15,7 @@ const ambiguousSyntax = /\/\.\.?(\/|$)|\/\/[^/]|[\\#]/;
 
 /** `target` is a path or URL as it was received. Call this before constructing a URL or Request from it. */
 export function requestTargetError(method: string, target: string): ApiError | undefined {
-  if (method === 'GET' || method === 'HEAD') return undefined;
+  if (method === 'GET' || method === 'HEAD' || plainTarget.test(target)) return undefined;
   const path = target.replace(originOrQuery, '').replace(/^\/+/, '/').replace(encodedDot, '.');
   if (!ambiguousSyntax.test(path)) return undefined;
   // The rest of a proxy path belongs to the workload.

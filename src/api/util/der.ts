@@ -16,7 +16,7 @@ export class DerError extends Error {}
  * The bytes of the first PEM block of a label ("CERTIFICATE"), or undefined if there is none. Throws a DerError when it
  * is not base64.
  */
-export function pemBytes(pem: string, label: string): Uint8Array | undefined {
+export function pemBytes(pem: string, label: string): Uint8Array<ArrayBuffer> | undefined {
   const block = new RegExp(`-----BEGIN ${label}-----([\\s\\S]+?)-----END ${label}-----`).exec(pem)?.[1];
   if (block === undefined) return undefined;
   try {

@@ -63,7 +63,7 @@ export const definitionStrategy: Strategy = {
       reason: 'InstanceDeletionPending',
       message: 'CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon',
     };
-    status.conditions = [...(status.conditions ?? []), condition];
+    object['status'] = { ...status, conditions: [...(status.conditions ?? []), condition] };
   },
   requireResourceVersion: true,
   warnings(object, old) {

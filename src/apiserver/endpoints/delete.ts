@@ -54,13 +54,17 @@ export async function deleteOne(context: RequestContext, served: Served, admissi
   const { namespace, name } = context.info;
   const { resource, registry } = served;
   const admit = admitDelete(context, served, admission, options);
-  const { entry, gone } = await registry.delete(namespace, name, context, options, admit);
+  // Taken from the admitted object, which is already parsed.
+  let uid: string | undefined;
+  const { entry, gone } = await registry.delete(namespace, name, context, options, (old) => {
+    uid = old.metadata.uid;
+    return admit(old);
+  });
   if (!gone || registry.strategy.returnDeletedObject) {
     const accepted = !gone && options.orphanDependents === false;
     return { entry, code: accepted ? 202 : 200 };
   }
   const { group, resource: kind } = resource;
-  const uid = entry.object.metadata.uid;
   return { status: successStatus({ name, ...(group && { group }), kind, ...(uid && { uid }) }) };
 }
 

@@ -50,8 +50,8 @@ export class Catalog {
   readonly #store: Store;
   readonly #checks: Checks;
   readonly #served = new Map<string, Served>();
-  /** Cache for `findAny`, keyed by "<plural>.<group>". */
-  readonly #first = new Map<string, Served>();
+  /** An index of `#served` by plural name, since a lookup by a concatenated key must hash that key first. */
+  #byPlural: Map<string, Served[]> | undefined;
   /** Incremented on each change, to invalidate derived documents. */
   generation = 0;
 
@@ -98,25 +98,21 @@ export class Catalog {
 
   #changed(): void {
     this.generation++;
-    this.#first.clear();
+    this.#byPlural = undefined;
   }
 
-  find(group: string, version: string, resource: string): Served | undefined {
-    return this.#served.get(`${group}/${version}/${resource}`);
+  #named(plural: string): Served[] | undefined {
+    this.#byPlural ??= Map.groupBy(this.#served.values(), ({ resource }) => resource.resource);
+    return this.#byPlural.get(plural);
+  }
+
+  find(group: string, version: string, plural: string): Served | undefined {
+    return this.#named(plural)?.find(({ resource }) => resource.group === group && resource.version === version);
   }
 
   /** Finds the first served version of a resource. */
-  findAny(group: string, resource: string): Served | undefined {
-    const key = `${resource}.${group}`;
-    let found = this.#first.get(key);
-    if (found) return found;
-    for (const served of this.#served.values()) {
-      if (served.resource.group !== group || served.resource.resource !== resource) continue;
-      found = served;
-      this.#first.set(key, found);
-      break;
-    }
-    return found;
+  findAny(group: string, plural: string): Served | undefined {
+    return this.#named(plural)?.find(({ resource }) => resource.group === group);
   }
 
   findKind(group: string, version: string, kind: string): Served | undefined {

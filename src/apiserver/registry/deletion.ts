@@ -38,14 +38,15 @@ function finalizersFor(object: KubeObject, strategy: Strategy, options: DeleteOp
   return retained;
 }
 
-/** Plans a deletion and mutates `object`, which must be a copy. `now` is cluster time in ms. */
+/** Plans a deletion, without changing `stored`. `now` is cluster time in ms. */
 export function planDeletion(
   strategy: Strategy,
-  object: KubeObject,
+  stored: KubeObject,
   options: DeleteOptions,
   now: number,
 ): DeletionPlan {
-  const { metadata } = object;
+  const metadata = { ...stored.metadata };
+  const object: KubeObject = { ...stored, metadata };
   const finalizers = finalizersFor(object, strategy, options);
   const finalizersChanged = finalizers.join() !== (metadata.finalizers ?? []).join();
   if (finalizers.length > 0) metadata.finalizers = finalizers;

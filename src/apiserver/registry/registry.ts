@@ -405,7 +405,7 @@ export class Registry {
           if (options.preconditions) checkPreconditions(resource, current.object, options.preconditions);
           await admit?.(current.object);
         }
-        plan = planDeletion(strategy, current.copy(), options, context.env.clock.now());
+        plan = planDeletion(strategy, current.object, options, context.env.clock.now());
       } catch (error) {
         if (isFresh || !(error instanceof ApiError)) throw error;
         current = await this.find(namespace, name);

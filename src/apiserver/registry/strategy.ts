@@ -32,7 +32,10 @@ export interface Strategy {
   afterDelete?(object: KubeObject): void;
   /** The grace period in seconds, or undefined to delete immediately. `requested` is the client's value. */
   gracePeriod?(object: KubeObject, requested: number | undefined): number | undefined;
-  /** Marks an object with finalizers as terminating. The default zeroes the grace period and bumps generation. */
+  /**
+   * Marks an object with finalizers as terminating. It is a shallow copy, so fields are replaced and not mutated. The
+   * default zeroes the grace period and bumps generation.
+   */
   markForDeletion?(object: KubeObject, now: string): void;
   /** A finalizer that an object gets when its deletion begins. */
   cleanup?: string;

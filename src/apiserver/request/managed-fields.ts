@@ -28,7 +28,7 @@ export function fieldManagerOptions(resource: ResourceInfo, { manager, subresour
   if (resource.type === 'CertificateSigningRequest') resetFields.push('spec');
   if (subresource === 'status' && resource.custom) resetFields.push('metadata');
   const { type, schema } = resource;
-  return { type, ...(schema && { schema }), manager, time, subresource, resetFields };
+  return { type, schema, manager, time, subresource, resetFields };
 }
 
 /** Updates managedFields for a write other than an apply. */

@@ -99,5 +99,6 @@ export function parseRequestInfo(method: string, url: URL): RequestInfo {
 }
 
 function decode(part: string): string {
+  if (!part.includes('%')) return part;
   return attempt(() => decodeURIComponent(part)) ?? part;
 }

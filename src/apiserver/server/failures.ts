@@ -43,8 +43,8 @@ function isUndone({ path, before, after }: Change, object: KubeObject): boolean 
 
 export class FailureRecorder {
   readonly #denials = new Map<string, { attributes: AuthorizationAttributes; denial: Denial }>();
-  /** Users' latest edits, by the object's UID. */
-  readonly #edits = new Map<string, { time: number; changes: Change[] }>();
+  /** Users' latest edits, by the object's UID. They are compared only if a controller writes the object next. */
+  readonly #edits = new Map<string, { time: number; old: KubeObject; stored: Entry }>();
   readonly #reverts = new Map<string, RevertedWrite>();
 
   denied({ env, background }: RequestContext, attributes: AuthorizationAttributes): void {
@@ -64,12 +64,13 @@ export class FailureRecorder {
     const time = env.clock.now();
     if (!user.name.startsWith('system:')) {
       this.#reverts.delete(uid);
-      setNewest(this.#edits, uid, { time, changes: changes(desiredState(old), desiredState(stored.object)) }, limit);
+      setNewest(this.#edits, uid, { time, old, stored }, limit);
       return;
     }
     const edit = this.#edits.get(uid);
     if (!edit || time - edit.time >= reactionMs) return;
-    const undone = edit.changes.find((each) => isUndone(each, stored.object));
+    const edited = changes(desiredState(edit.old), desiredState(edit.stored.object));
+    const undone = edited.find((each) => isUndone(each, stored.object));
     if (!undone) return;
     this.#edits.delete(uid);
     const { namespace, name, generation, ownerReferences } = stored.object.metadata;

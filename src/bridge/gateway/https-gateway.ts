@@ -6,6 +6,7 @@
 import { constants } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
@@ -50,6 +51,7 @@ const maxBodyBytes = 4 * 1024 * 1024;
 /** Resolves when listening. */
 export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway> {
   const { handler, host, port, certificate, key, clientAuth } = options;
+  const endOfTurn = sharedImmediate();
   const server = createHttpsServer(
     {
       cert: certificate,
@@ -62,7 +64,7 @@ export async function openHttpsGateway(options: GatewayOptions): Promise<Gateway
       keepAliveTimeout: 120_000,
     },
     (message, out) => {
-      exchange(options, message, out).catch(() => out.destroy());
+      exchange(options, message, out, endOfTurn).catch(() => out.destroy());
     },
   );
   server.requestTimeout = 0;
@@ -140,7 +142,27 @@ function toHeaders(message: IncomingMessage, options: GatewayOptions): Headers {
   return headers;
 }
 
-async function exchange(options: GatewayOptions, message: IncomingMessage, out: ServerResponse): Promise<void> {
+/**
+ * Returns a function that waits for the end of this turn of the event loop, with one promise for all its callers.
+ * Requests that arrived together then pass through each stage of the handler together, while its code is in the CPU's
+ * caches.
+ */
+function sharedImmediate(): () => Promise<void> {
+  let pending: Promise<void> | undefined;
+  return () => {
+    pending ??= setImmediate().then(() => {
+      pending = undefined;
+    });
+    return pending;
+  };
+}
+
+async function exchange(
+  options: GatewayOptions,
+  message: IncomingMessage,
+  out: ServerResponse,
+  endOfTurn: () => Promise<void>,
+): Promise<void> {
   const method = message.method ?? 'GET';
   const misrouted = requestTargetError(method, message.url ?? '/')?.status;
   if (misrouted) {
@@ -162,6 +184,7 @@ async function exchange(options: GatewayOptions, message: IncomingMessage, out: 
   out.on('close', () => {
     if (!out.writableFinished) request.abort(new DOMException('the client disconnected', 'AbortError'));
   });
+  await endOfTurn();
   const response = await options.handler(request.asRequest);
   const headers = headersOf(response);
   const content = contentOf(response);

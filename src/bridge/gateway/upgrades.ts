@@ -8,9 +8,6 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { failure, refuse, streamKind, type Upgrade } from './cluster-stream.ts';
-import { serveSpdy } from './spdy-gateway.ts';
-import { serveWebSocket } from './websocket-gateway.ts';
-import { serveReader } from './websocket-reader.ts';
 
 interface UpgradeOptions {
   handler: Handler;
@@ -34,13 +31,15 @@ export function serveUpgrades(server: Server, { handler, clock, headersOf }: Upg
   };
 }
 
+/** The protocols are loaded on first use, which shortens a cluster's start. */
 async function serve(message: IncomingMessage, upgrade: Upgrade): Promise<void> {
   const wanted = String(message.headers.upgrade).toLowerCase();
   if (wanted === 'websocket') {
-    if (streamKind(upgrade.target)) return serveWebSocket(message, upgrade);
-    if (message.method === 'GET') return serveReader(message, upgrade);
+    if (streamKind(upgrade.target)) return (await import('./websocket-gateway.ts')).serveWebSocket(message, upgrade);
+    if (message.method === 'GET') return (await import('./websocket-reader.ts')).serveReader(message, upgrade);
   }
-  if (streamKind(upgrade.target) && wanted === 'spdy/3.1') return serveSpdy(upgrade);
+  if (streamKind(upgrade.target) && wanted === 'spdy/3.1')
+    return (await import('./spdy-gateway.ts')).serveSpdy(upgrade);
   return refuse(
     upgrade.socket,
     failure(400, 'BadRequest', `unable to upgrade: unsupported protocol ${JSON.stringify(wanted)}`),

@@ -1,6 +1,6 @@
 // A kubeconfig, as `kubectl config view --raw` would show it.
 
-import { stringify } from 'yaml';
+import { toYaml } from '../../lib/encoding/yaml.ts';
 
 export interface KubeconfigOptions {
   server: string;
@@ -15,7 +15,7 @@ const base64 = (text: string) => Buffer.from(text).toString('base64');
 
 /** YAML with one cluster, one user and one context, all named "drydock". */
 export function kubeconfig({ server, caBundle, user, certificate, key, token }: KubeconfigOptions): string {
-  return stringify({
+  return toYaml({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: 'drydock', cluster: { server, 'certificate-authority-data': base64(caBundle) } }],

@@ -3,7 +3,7 @@ import type { CertificateSigningRequest } from '../../api/generated/types.ts';
 import type { Draft } from '../../client/index.ts';
 import { ControllerCluster } from '../testing/controller-cluster.ts';
 import { outdated } from './csr-cleaner-controller.ts';
-import { expiryOf } from './expiry.ts';
+import { expiryOf } from './decode.ts';
 import { has, requests } from './requests.ts';
 import type { CertificateSigner, RequestedCertificate } from './signer-policy.ts';
 

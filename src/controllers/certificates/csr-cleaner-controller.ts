@@ -5,7 +5,7 @@ import { parseTime } from '../../api/time.ts';
 import { isNotFound, keyOf } from '../../client/index.ts';
 import { pollEvery } from '../../env/heartbeat.ts';
 import type { InitController } from '../shared/context.ts';
-import { expiryOf } from './expiry.ts';
+import { expiryOf } from './decode.ts';
 import { requests } from './requests.ts';
 
 const name = 'certificatesigningrequest-cleaner-controller';
