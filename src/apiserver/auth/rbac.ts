@@ -17,6 +17,8 @@ interface Grant {
   binding: string;
   /** The matching subject, formatted for authorization reasons. */
   to: string;
+  /** The role's rules, once they have been needed. */
+  rules?: PolicyRule[] | undefined;
 }
 
 const prefixes = {
@@ -93,7 +95,8 @@ export class RbacAuthorizer implements Authorizer {
     const missing: string[] = [];
     for (const grant of this.#grantsOf(attributes.user)) {
       if (grant.namespace !== '' && (!attributes.isResource || grant.namespace !== attributes.namespace)) continue;
-      const rules = this.role(grant.roleRef, grant.namespace);
+      grant.rules ??= this.role(grant.roleRef, grant.namespace);
+      const { rules } = grant;
       if (!rules) {
         missing.push(roleMissing(grant.roleRef));
         continue;
