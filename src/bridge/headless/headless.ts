@@ -26,7 +26,7 @@ import { clusterIdOf, pkiFileIn } from './cluster-id.ts';
 import type { ReservedEngines } from './docker-engines.ts';
 import { checkMemberCount, RaftStore } from './etcd.ts';
 import { kubeconfig } from './kubeconfig.ts';
-import { readSchedulerFile, type ServeOptions } from './options.ts';
+import type { ServeOptions } from './options.ts';
 import { generatePki, openPkiFile, type Pki } from './pki-file.ts';
 import { headlessConfig, headlessPlan } from './plan.ts';
 import { servedApiServer } from './served-apiserver.ts';
@@ -54,7 +54,10 @@ export async function startHeadless(
   print: (line: string) => void = () => {},
 ): Promise<Headless> {
   const { dataDir, docker, hollowNodes, recover, schedulerConfigFile } = options;
-  const configuration = schedulerConfigFile === undefined ? undefined : readSchedulerFile(schedulerConfigFile);
+  const configuration =
+    schedulerConfigFile === undefined
+      ? undefined
+      : (await import('./config-files.ts')).readSchedulerFile(schedulerConfigFile);
   const config = headlessConfig(options);
   const { leaderElect: mayElect, manager, quotaBytes } = tuningFor(hollowNodes);
   const { leaderElect = mayElect, enabledControllers } = options;

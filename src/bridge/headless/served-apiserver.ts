@@ -17,7 +17,7 @@ import { openHttpsGateway } from '../gateway/https-gateway.ts';
 import { servingNames } from '../gateway/serving-names.ts';
 import { createPacer } from '../gateway/watch-pacer.ts';
 import { fetchWithCa, secureConnection } from '../outbound/tls-client.ts';
-import { parseTokenFile, readAdmissionFile, type ServeOptions } from './options.ts';
+import { parseTokenFile, type ServeOptions } from './options.ts';
 import type { Pki } from './pki-file.ts';
 
 const apiServerName = 'kube-apiserver-1';
@@ -33,6 +33,8 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
   // Nothing rewinds a headless cluster, so etcd is compacted periodically, as upstream does.
   const start: typeof startApiServer = async (env, { history: _, ...config }) => {
     const { authority, adminToken } = pkiOf();
+    const { admissionConfigFile: file } = options;
+    const admission = file && (await import('./config-files.ts')).readAdmissionFile(file);
     const started = await startApiServer(env, {
       ...config,
       tokens: [
@@ -43,7 +45,7 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
       caBundle: authority.certificate,
       frontKey,
       authorizationMode: options.authorizationMode,
-      ...(options.admissionConfigFile && { admission: readAdmissionFile(options.admissionConfigFile) }),
+      ...(admission && { admission }),
       compactionInterval: options.compactionInterval ?? defaultCompactionIntervalMs,
       fetch: fetchWithCa,
       secure: secureConnection,
