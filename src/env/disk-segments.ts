@@ -1,11 +1,11 @@
 // An append-only log in files, for Node: frames (disk-frames.ts) in numbered segments. Nothing is overwritten; dropping
 // records appends a marker, and segments without live records are deleted.
 //
-// Invariants: a torn last frame is moved to "<name>.torn" on open; a damaged log is not modified; an index is never
-// used twice.
+// Invariants: a torn last frame is moved to "<name>.torn" on open, if there is space; a damaged log is not modified; an
+// index is never used twice.
 
 import { Serial } from '../lib/async/serial.ts';
-import { CorruptLogError, type Log, type LogRecord } from './disk.ts';
+import { CorruptLogError, ignoreFullDisk, type Log, type LogRecord } from './disk.ts';
 import { type Frame, type FrameScan, frameOf, kinds, readFrames } from './disk-frames.ts';
 
 /** One open file. Sizes and positions in bytes. */
@@ -140,14 +140,20 @@ class SegmentedLog implements Log {
   }
 
   private async moveTornTail(segment: number, size: number, tail: Uint8Array): Promise<void> {
-    const torn = await this.folder.open(`${this.name}.torn`);
-    try {
-      await torn.append(tail);
-    } finally {
-      await torn.close();
-    }
+    const keep = async () => {
+      const torn = await this.folder.open(`${this.name}.torn`);
+      try {
+        await torn.append(tail);
+      } finally {
+        await torn.close();
+      }
+      return true;
+    };
+    const isKept = await keep().catch(ignoreFullDisk);
     await this.file?.truncate(size);
-    this.tornTail = `${this.locate(segment)}: moved an incomplete last write (${tail.length} bytes at offset ${size}) to ${this.name}.torn`;
+    const write = `an incomplete last write (${tail.length} bytes at offset ${size})`;
+    const outcome = isKept ? `moved ${write} to ${this.name}.torn` : `dropped ${write}, because the disk is full`;
+    this.tornTail = `${this.locate(segment)}: ${outcome}`;
   }
 
   private locate(segment: number): string {
@@ -171,9 +177,11 @@ class SegmentedLog implements Log {
   }
 
   private async begin(number: number): Promise<Segment> {
-    await this.file?.close();
     const segment: Segment = { name: `${this.name}.${number}`, number, last: 0 };
-    this.file = await this.folder.open(segment.name);
+    // If the new file cannot be created, the previous one stays in use.
+    const file = await this.folder.open(segment.name);
+    await this.file?.close();
+    this.file = file;
     this.segments.push(segment);
     return segment;
   }

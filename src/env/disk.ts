@@ -63,6 +63,11 @@ export class FullDiskError extends Error {
   }
 }
 
+/** For a write that may be left out. */
+export function ignoreFullDisk(error: unknown): undefined {
+  if (!(error instanceof FullDiskError)) throw error;
+}
+
 export const locate = (disk: Disk, kind: 'blob' | 'log', name: string): string =>
   disk.locate?.(kind, name) ?? `${kind} ${name}`;
 
@@ -87,6 +92,7 @@ export function interceptDisk(
     async openLog(name) {
       const log = await run(() => disk.openLog(name));
       return {
+        tornTail: log.tornTail,
         read: () => run(() => log.read()),
         append: (data) => run(() => log.append(data), true),
         dropBefore: (first) => run(() => log.dropBefore(first)),

@@ -79,6 +79,13 @@ export function etcdError(name: ErrorName): EtcdError {
   return new EtcdError(code, message);
 }
 
+/** Names a member and its full disk. Specific to Drydock: etcd exits instead. */
+export const diskProblemOf = (member: string, { message }: Error): string => `${member} cannot write: ${message}`;
+
+/** By default, the refusal of a write by a cluster that is read-only. */
+export const diskError = (problem: string, code: number = grpc.resourceExhausted): EtcdError =>
+  new EtcdError(code, `etcdserver: ${problem}`);
+
 /** Why a removed member exits. */
 export class NotMemberError extends Error {
   constructor() {

@@ -26,7 +26,7 @@ export interface RunningEtcdMember extends Running {
   readonly handler: Handler;
   /** Resolves when the member has joined the cluster, which may not have a leader yet. */
   readonly joined: Promise<void>;
-  /** Resolves with a fatal error, such as a full or broken disk, or a NotMemberError. */
+  /** Resolves with a fatal error, such as a broken disk, or a NotMemberError. */
   readonly failed: Promise<unknown>;
   /** Compares all members' hashes now; resolves with the ids that differ, whose CORRUPT alarms are raised. */
   checkCorruption(): Promise<string[]>;

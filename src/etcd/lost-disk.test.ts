@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { type Disk, FullDiskError, type Log, LostDiskError } from '../env/disk.ts';
+import { type Disk, type Log, LostDiskError } from '../env/disk.ts';
 import { startCluster } from './testing/cluster.ts';
 
-/** A disk with fault injection: `lose` deletes its data, and `fill` makes it full. */
+/** A disk with fault injection: `lose` deletes its data. */
 class Failing implements Disk {
   readonly #disk: Disk;
   #fault: Error | undefined;
@@ -14,10 +14,6 @@ class Failing implements Disk {
   async lose(): Promise<void> {
     await this.#disk.wipe();
     this.#fault = new LostDiskError('it');
-  }
-
-  fill(): void {
-    this.#fault = new FullDiskError();
   }
 
   async #try<T>(work: () => Promise<T>): Promise<T> {
@@ -82,21 +78,4 @@ test.each([1, 2, 3, 4])('running members rewrite their deleted disks without dat
   expect(await read()).toEqual(expected);
   await put('k0', 'after');
   expect(await read()).toMatchObject({ k0: 'after' });
-});
-
-test('a member stops with an error on a full disk, and catches up after a restart', async () => {
-  const { cluster, disks, put, read } = await startOnFailingDisks(5, 1 << 24);
-  await put('k1', 'before');
-  const follower = cluster.names.find((name) => name !== cluster.leader()) as string;
-  const { failed } = cluster.member(follower);
-  disks.get(follower)?.fill();
-  await put('k2', 'meanwhile');
-  await cluster.simulation.run(500);
-  expect(await failed).toEqual(new FullDiskError());
-  expect(cluster.member(follower).inspect().role).toBe('stopped');
-  cluster.kill(follower);
-  await cluster.start(follower);
-  await cluster.simulation.run(2000);
-  expect(cluster.member(follower).inspect().keys).toBe(2);
-  expect(await read()).toEqual({ k1: 'before', k2: 'meanwhile' });
 });

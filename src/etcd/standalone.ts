@@ -1,5 +1,6 @@
 // An etcd in memory, with the real state machine, handler and client, but no Raft or network.
 
+import { FullDiskError } from '../env/disk.ts';
 import type { Env } from '../env/env.ts';
 import type { Handler } from '../env/network.ts';
 import { randomHex } from '../env/random.ts';
@@ -7,7 +8,7 @@ import { monotonic } from '../lib/async/date-steps.ts';
 import type { AlarmMember, Member, ResponseHeader, StatusResponse } from './api/types.ts';
 import { createEtcdClient } from './client/index.ts';
 import type { EtcdClient } from './client/types.ts';
-import { etcdError } from './errors.ts';
+import { diskError, diskProblemOf, etcdError } from './errors.ts';
 import { WatchHub } from './mvcc/watch-hub.ts';
 import { type Backend, defaultQuotaBytes } from './server/backend.ts';
 import type { Command } from './server/commands.ts';
@@ -74,7 +75,7 @@ class StandaloneBackend implements Backend {
   }
 
   async propose(command: Command): Promise<{ header?: ResponseHeader }> {
-    if (this.options.isDiskFull?.()) throw etcdError('noSpace');
+    if (this.options.isDiskFull?.()) throw diskError(diskProblemOf('etcd-1', new FullDiskError()));
     this.index++;
     const from = this.state.store.currentRevision + 1;
     const outcome = this.state.apply(command, monotonic(this.clock));

@@ -1,8 +1,8 @@
-// Starts the etcd members of `drydock serve` and `drydock etcd`: reports damaged data, refuses to run without a quorum,
-// and implements --recover.
+// Starts the etcd members of `drydock serve` and `drydock etcd`: reports damaged data and full disks, refuses to run
+// without a quorum, and implements --recover.
 
 import { NotMemberError } from '../../etcd/errors.ts';
-import { describeDamage } from '../../etcd/server/damage.ts';
+import { describeDamage, describeDiskSpace } from '../../etcd/server/damage.ts';
 import type { EtcdMemberConfig } from '../../etcd/server/member-config.ts';
 import { type MemberDisks, planRecovery, type RecoveryPlan } from '../../etcd/server/recovery.ts';
 
@@ -22,7 +22,7 @@ interface Started<Member> {
   halt(): void;
 }
 
-export type MemberHooks = Pick<EtcdMemberConfig, 'onDamage' | 'onTornTail'>;
+export type MemberHooks = Pick<EtcdMemberConfig, 'onDamage' | 'onTornTail' | 'onDiskFull'>;
 
 type Start<Member> = (name: string, hooks: MemberHooks) => Promise<Started<Member>>;
 
@@ -67,6 +67,7 @@ async function tryStart<Member>(
     });
     const each = await start(name, {
       onTornTail: (message) => warn(`${name}: ${message}`),
+      onDiskFull: (message) => warn(`${name}: ${describeDiskSpace(message)}`),
       onDamage(damage) {
         if (damage.state === 'no quorum') refuse(`  ${name}: ${damage.problem}`);
         if (damage.state === 'rejoined') warn(`${name}: ${describeDamage(damage)}`);

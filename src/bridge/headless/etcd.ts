@@ -53,6 +53,10 @@ export class RaftStore implements Store<StartProcess> {
       quotaBytes,
       ...(!durable && { snapshotBytes: Number.POSITIVE_INFINITY }),
       ...this.#hooks.get(env.name),
+      onDiskFull: (message) => {
+        config.onDiskFull?.(message);
+        this.#hooks.get(env.name)?.onDiskFull?.(message);
+      },
       onDamage: (damage) => {
         config.onDamage?.(damage);
         this.#hooks.get(env.name)?.onDamage?.(damage);
@@ -64,7 +68,10 @@ export class RaftStore implements Store<StartProcess> {
 
   open(cluster: StoreContext): ConnectEtcd {
     const servers = () => [...this.#members.values()].map(({ server }) => server);
-    const leader = () => servers().reduce((found, each) => (each.replica?.raft.role === 'leader' ? each : found));
+    // On full disks there may be no leader, and only the members with the newest state serve reads.
+    const rank = ({ replica }: RunningEtcdMember['server']) =>
+      replica?.raft.role === 'leader' ? Infinity : (replica?.applied ?? 0);
+    const leader = () => servers().reduce((found, each) => (rank(each) >= rank(found) ? each : found));
     return connectDirectly(cluster, { member: leader, backends: servers, defer: (work) => void setImmediate(work) });
   }
 

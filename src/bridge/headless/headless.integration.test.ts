@@ -95,7 +95,7 @@ test('acknowledged writes survive killing etcd and the API server', async () => 
 });
 
 test('faults apply between clients, the API server and etcd', async () => {
-  const { faults, create, state } = await start({ controllers: false, etcdMembers: 1, dataDir: temporaryDirectory() });
+  const { faults, create, status } = await start({ controllers: false, etcdMembers: 1, dataDir: temporaryDirectory() });
   for (const name of ['etcd-1', 'kube-apiserver-1']) {
     faults.setTrouble?.(name, { frozen: true });
     const created = create(configMaps, name);
@@ -109,7 +109,9 @@ test('faults apply between clients, the API server and etcd', async () => {
   expect(await create(configMaps, 'cut')).toBe(201);
   faults.setTrouble?.('etcd-1', { diskFull: true });
   expect(await create(configMaps, 'full')).toBeGreaterThanOrEqual(500);
-  expect(state('etcd-1')).toBe('failed');
+  expect(await status(`${configMaps}/cut`)).toBe(200);
+  faults.setTrouble?.('etcd-1', {});
+  await expect.poll(() => create(configMaps, 'space'), { timeout: 10_000 }).toBe(201);
 });
 
 test('the conductor stops before a binding, and the trace explains it', async () => {

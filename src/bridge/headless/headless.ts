@@ -17,7 +17,7 @@ import type { Authority } from '../../controllers/certificates/authority.ts';
 import { openFileDisk } from '../../env/node/file-disk.ts';
 import { nullDisk } from '../../env/null-disk.ts';
 import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../lib/errors.ts';
 import { nodeAddresses } from '../docker/node-addresses.ts';
 import { type Lock, lockDirectory } from '../files/directory-lock.ts';
 import { servingNames } from '../gateway/serving-names.ts';
@@ -137,7 +137,8 @@ export async function startHeadless(
     const url = `https://${host}:${port}`;
     const admin = await authority.issueClient(adminUser, ['system:masters']);
     const text = kubeconfig({ server: url, caBundle, user: adminUser, ...admin, token: adminToken });
-    if (options.kubeconfigOut) writeFileSync(options.kubeconfigOut, text, { mode: 0o600 });
+    const { kubeconfigOut } = options;
+    if (kubeconfigOut) withErrorContext(kubeconfigOut, () => writeFileSync(kubeconfigOut, text, { mode: 0o600 }));
 
     site = { cluster: id, gateway: { host: host.replace(/[[\]]/g, ''), port }, engines };
     if (engines) {

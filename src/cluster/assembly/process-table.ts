@@ -175,8 +175,11 @@ export class ProcessTable<Program> {
       };
     const progress: Progress = (...report) => isCurrent() && this.#noteProgress(entry, ...report);
     const { runtime } = await run.start(launch ? { ...plan, launch } : plan, progress, services);
-    const { damage } = entry.status;
-    if (isCurrent()) this.#update(entry, { state: 'running', ...(runtime && { runtime }), ...(damage && { damage }) });
+    const { damage, message } = entry.status;
+    // An etcd member's disk may be full from the start.
+    const problem = entry.status.role === 'etcd' && message ? { message } : {};
+    if (isCurrent())
+      this.#update(entry, { state: 'running', ...problem, ...(runtime && { runtime }), ...(damage && { damage }) });
   }
 
   #noteProgress(entry: Entry, ...[message, damage, report]: Parameters<Progress>): void {

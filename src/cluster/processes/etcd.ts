@@ -4,7 +4,7 @@ import type { Json } from '../../env/env.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { NotMemberError } from '../../etcd/errors.ts';
 import { type EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
-import { type Damage, describeDamage } from '../../etcd/server/damage.ts';
+import { type Damage, describeDamage, describeDiskSpace } from '../../etcd/server/damage.ts';
 import { nodeOfProcess, processes } from '../config/config.ts';
 import { onKill, type StartProcess } from './process.ts';
 
@@ -37,6 +37,7 @@ export const etcdProcess =
       foldsHistory: true,
       compressesDisk: true,
       onDamage,
+      onDiskFull: (message) => progress(message ? describeDiskSpace(message) : ''),
       onMembership: (membership, at) => progress('', undefined, { membership, ...at }),
       ...settings?.etcd?.options,
     };

@@ -3,6 +3,7 @@ import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { FullDiskError } from '../disk.ts';
 import { openFileDisk } from './file-disk.ts';
 
 let directory = '';
@@ -38,9 +39,9 @@ test('a failed append leaves no bytes between the adjacent records', async () =>
   await log.append(new Uint8Array([1]));
   vi.spyOn(handles, 'appendFile').mockImplementationOnce(async function (this: unknown, bytes) {
     await appendFile.call(this, bytes.subarray(0, 20));
-    throw new Error('ENOSPC: no space left on device, write');
+    throw Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   });
-  await expect(log.append(new Uint8Array(100))).rejects.toThrow('ENOSPC');
+  await expect(log.append(new Uint8Array(100))).rejects.toEqual(new FullDiskError(directory));
   await log.append(new Uint8Array([3]));
   log.close();
   const records = await (await openFileDisk(directory).openLog('wal')).read();

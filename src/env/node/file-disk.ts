@@ -1,16 +1,22 @@
 // A Disk in a directory: logs in segment files, and one atomically replaced file per blob. Every write is fsynced.
 
 import { existsSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, readFile, rename, rm, truncate } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Disk, Log } from '../disk.ts';
+import { messageOf } from '../../lib/errors.ts';
+import { type Disk, FullDiskError, interceptDisk, type Log } from '../disk.ts';
 import { openSegmentedLog, type SegmentFile, type SegmentFolder, type WatermarkFile } from '../disk-segments.ts';
 import { openWatermarkFile } from './watermark-file.ts';
 
 /** The directory is created on first use. */
 export function openFileDisk(directory: string): Disk {
-  return new FileDisk(directory);
+  return interceptDisk(new FileDisk(directory), (operation) => operation().catch(rethrowFullDisk(directory)));
 }
+
+/** Converts the errors of a full file system or an exhausted quota. */
+const rethrowFullDisk = (path: string) => (error: NodeJS.ErrnoException) => {
+  throw error.code === 'ENOSPC' || error.code === 'EDQUOT' ? new FullDiskError(path) : error;
+};
 
 /** An unused path for a damaged file or directory, next to it. */
 export function quarantinePath(path: string): string {
@@ -45,12 +51,11 @@ class FileDisk implements Disk {
   async put(name: string, value: Uint8Array): Promise<void> {
     const folder = await this.folder('blob');
     const path = join(folder, encodeURIComponent(name));
-    const file = await open(path + temporarySuffix, 'w');
     try {
-      await file.writeFile(value);
-      await file.sync();
-    } finally {
-      await file.close();
+      await writeFile(path + temporarySuffix, value, { flush: true });
+    } catch (error) {
+      await rm(path + temporarySuffix, { force: true });
+      throw error;
     }
     await rename(path + temporarySuffix, path);
     await syncFolder(folder);
@@ -132,7 +137,7 @@ class Folder implements SegmentFolder {
 
   async open(name: string): Promise<SegmentFile> {
     const path = join(this.path, name);
-    const handle = await open(path, 'a+');
+    const handle = await open(path, 'a+').catch(rethrowFullDisk(dirname(this.path)));
     // Windows cannot truncate through a handle in append mode
     const shrink = (to: number) => (process.platform === 'win32' ? truncate(path, to) : handle.truncate(to));
     await syncFolder(this.path);
@@ -144,12 +149,13 @@ class Folder implements SegmentFolder {
         try {
           // A single write may be short, as when the disk is nearly full.
           await handle.appendFile(bytes);
+          await handle.datasync();
         } catch (error) {
-          await shrink(size).catch(() => {});
-          throw error;
+          // The log may be used again only if the partial write is gone.
+          await shrink(size).catch(() => Promise.reject(new Error(`${path}: ${messageOf(error)}`)));
+          rethrowFullDisk(dirname(this.path))(error as NodeJS.ErrnoException);
         }
         size += bytes.length;
-        await handle.datasync();
       },
       truncate: async (to) => {
         await shrink(to);

@@ -7,7 +7,7 @@
 // records go directly to the log, which reports the error.
 
 import { Serial } from '../../lib/async/serial.ts';
-import { CorruptLogError, type Log, type LogRecord } from '../disk.ts';
+import { CorruptLogError, ignoreFullDisk, type Log, type LogRecord } from '../disk.ts';
 import { frameOf, kinds, readFrames } from '../disk-frames.ts';
 import { readWholeFile, type SegmentFile, type SegmentFolder } from '../disk-segments.ts';
 import { randomInt } from '../random.ts';
@@ -186,7 +186,7 @@ class JournaledLog implements Log {
   async recover(location: string): Promise<void> {
     const pending = await pendingRecords(this.#backing, await this.#file.readAll(), location);
     this.#pending = pending.map(({ data }) => data);
-    await this.#checkpoint();
+    await this.#checkpoint().catch(ignoreFullDisk);
   }
 
   append(given: Uint8Array): Promise<number> {
@@ -200,7 +200,12 @@ class JournaledLog implements Log {
   }
 
   read(): Promise<LogRecord[]> {
-    return this.#afterCheckpoint(() => this.#backing.read());
+    return this.#work.run(async () => {
+      // If storage is full, the file's records stay where they are.
+      await this.#checkpoint().catch(ignoreFullDisk);
+      const pending = this.#pending.map((data, at) => ({ index: this.#backing.next + at, data }));
+      return [...(await this.#backing.read()), ...pending];
+    });
   }
 
   dropBefore(first: number): Promise<void> {

@@ -12,7 +12,7 @@ import type { Backend } from '../server/backend.ts';
 import { calls } from '../server/service.ts';
 import { WatchSession } from '../server/watch-stream.ts';
 import { TransportedClient } from './index.ts';
-import { type CallOptions, isCutOff, pause, rounds, type Transport } from './transport.ts';
+import { type CallOptions, isCutOff, pause, rounds, type Transport, wasNotProposed } from './transport.ts';
 import { type EtcdClient, EtcdError } from './types.ts';
 
 export interface DirectClientConfig {
@@ -54,7 +54,7 @@ class DirectTransport implements Transport {
         return (await (signal ? abortable(pending, signal) : pending)) as T;
       } catch (error) {
         signal?.throwIfAborted();
-        const isRetriable = error instanceof EtcdError && isCutOff(error) && retry;
+        const isRetriable = error instanceof EtcdError && isCutOff(error) && (retry || wasNotProposed(error));
         if (!isRetriable || attempt >= rounds) throw error;
         await sleep(this.config.clock, pause, signal);
       }

@@ -3,7 +3,6 @@
 import { type Clock, sleep } from '../../env/clock.ts';
 import type { Random } from '../../env/random.ts';
 import { abortable } from '../../lib/async/abortable.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { type Method, methods, type Path } from '../api/messages.ts';
 import { batchable, batchPath, isPackedRange, plainType, readRange } from '../api/plain.ts';
 import { decode, encode } from '../api/schema.ts';
@@ -81,8 +80,7 @@ export class HttpTransport implements Transport {
         options.signal?.throwIfAborted();
         const shouldFailOver = !(error instanceof EtcdError) || isCutOff(error);
         if (shouldFailOver) this.failOverFrom(endpoint);
-        // A learner refuses a write without proposing it.
-        const isSafeToRetry = options.retry || messageOf(error) === etcdError('notSupportedForLearner').message;
+        const isSafeToRetry = options.retry || wasNotProposed(error);
         if (!shouldFailOver || !isSafeToRetry || attempt >= attempts) throw error;
         if (attempt % this.endpoints.length === 0) await sleep(this.clock, pause, options.signal);
       }
@@ -182,7 +180,14 @@ export function readLine(path: string, line: string, plain: boolean): Data {
 
 /** Whether the member cannot reach a quorum, so that another endpoint may do better. */
 export function isCutOff(error: EtcdError): boolean {
-  return error.code === grpc.unavailable || error.message === etcdError('deadlineExceeded').message;
+  const isTemporary = error.code === grpc.unavailable || error.code === grpc.aborted;
+  return isTemporary || error.message === etcdError('deadlineExceeded').message;
+}
+
+/** Whether a write was refused by a learner, or by a member with a full disk, and so had no effect. */
+export function wasNotProposed(error: unknown): boolean {
+  if (!(error instanceof EtcdError)) return false;
+  return error.code === grpc.aborted || error.message === etcdError('notSupportedForLearner').message;
 }
 
 interface Refusal {

@@ -68,6 +68,8 @@ export class Raft {
   conf: ConfState;
   /** The current time, which the host sets before each call. Used only for the leader lease. */
   time = 0;
+  /** Set by the host while it cannot persist anything. */
+  isDiskFull = false;
 
   /** Leader only. */
   progress = new Map<Id, Progress>();
@@ -127,9 +129,10 @@ export class Raft {
     return this.conf.learners.includes(this.id);
   }
 
-  /** Whether this member may campaign: it is a voter and has no pending snapshot. */
+  /** Whether this member may campaign: it is a voter, can store its vote, and has no pending snapshot. */
   get promotable(): boolean {
     return (
+      !this.isDiskFull &&
       this.unsavedSnapshot === undefined &&
       (this.conf.voters.includes(this.id) || this.conf.votersOutgoing.includes(this.id))
     );
@@ -364,6 +367,10 @@ export class Raft {
     const committed = hold ? [] : log.slice(log.applied + 1, upTo);
     log.applied += committed.length;
     return { messages, unsaved, committed, reads };
+  }
+
+  get hasUnsavedSnapshot(): boolean {
+    return this.unsavedSnapshot !== undefined;
   }
 
   /** Whether ready(true) would return state to persist or `afterSave` messages. */

@@ -1,4 +1,4 @@
-// What a member reports when it cannot use the data on its disk.
+// What a member reports when it cannot use its disk, or the data on it.
 
 export interface Damage {
   /** 'waiting': for a quorum to admit it under a new ID. 'no quorum': the others cannot; see ./recovery.ts. */
@@ -17,3 +17,7 @@ export function describeDamage({ state, problem, movedTo }: Damage): string {
   };
   return `${problem}. ${outcome[state]}${movedTo ? ` The damaged data was moved to ${movedTo}.` : ''}`;
 }
+
+/** Describes the argument of `onDiskFull`. */
+export const describeDiskSpace = (error: string | undefined): string =>
+  error ? `${error}. It accepts no writes until space is freed.` : 'the disk has space again';

@@ -1,4 +1,5 @@
-// Peer RPCs outside the log. The leader serves leases, membership and leadership transfer; any member serves hashes.
+// Peer RPCs outside the log. The leader serves leases, membership and leadership transfer; any member serves hashes
+// and the status of its disk.
 
 import type { Json } from '../../env/env.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
@@ -29,6 +30,7 @@ export async function handleCall(member: EtcdMember, method: string, json: Json)
     const { hash, compactRevision } = member.state.hash(args.revision as number);
     return { id: member.identity?.id ?? '', hash, compactRevision };
   }
+  if (method === 'diskStatus') return (await member.loadReadOnlyMode()).handleCall(json);
   if (method === 'replace') {
     if (replica.raft.role === 'leader') return replace(member, replica, args as unknown as JoiningMember);
     return member.backend.onLeader(method, json);

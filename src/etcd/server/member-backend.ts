@@ -61,7 +61,10 @@ export class MemberBackend implements Backend {
   async readIndex(): Promise<void> {
     const replica = await this.member.running();
     if (replica.raft.isLearner) throw etcdError('notSupportedForLearner');
-    return new Promise((resolve, reject) => replica.readIndex((error) => (error ? reject(error) : resolve())));
+    return new Promise((resolve, reject) => {
+      replica.readIndex((error) => (error ? reject(error) : resolve()));
+      this.member.readOnlyMode?.serveReads();
+    });
   }
 
   /** Runs a call on the leader, retrying through elections until the request times out. */
@@ -127,6 +130,7 @@ export class MemberBackend implements Backend {
       dbSizeInUse: store.sizeInUse,
     };
     const errors = this.state.alarmList().map(({ memberID, alarm }) => `memberID:${memberID ?? 0} alarm:${alarm} `);
+    if (this.member.diskProblem) errors.push(this.member.diskProblem);
     if (raft?.leader === '') errors.push('etcdserver: no leader');
     if (errors.length > 0) response.errors = errors;
     if (raft?.isLearner) response.isLearner = true;

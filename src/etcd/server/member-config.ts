@@ -37,6 +37,8 @@ export interface EtcdMemberConfig {
   compressesDisk?: boolean;
   /** Called when the disk turns out to be unusable, and with each change of `state`. */
   onDamage?: (damage: Damage) => void;
+  /** Called with the error when a write begins to wait for space, and with undefined when it has succeeded. */
+  onDiskFull?: (message: string | undefined) => void;
   onTornTail?: (message: string) => void;
   /** Called when this member applies a change of membership, and when it becomes the leader. */
   onMembership?: (membership: Membership, at: { index: number; isLeader: boolean }) => void;

@@ -5,15 +5,17 @@
 // disk until a quorum has replaced its ID.
 
 import type { Cancel } from '../../env/clock.ts';
-import { CorruptLogError, LostDiskError } from '../../env/disk.ts';
+import { CorruptLogError, FullDiskError, LostDiskError } from '../../env/disk.ts';
 import type { Env } from '../../env/env.ts';
+import { waitingForSpace } from '../../env/full-disk.ts';
 import { heartbeatClock } from '../../env/heartbeat.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { randomHex } from '../../env/random.ts';
 import type { RaftState } from '../../env/trace-payloads/payloads.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Member } from '../api/types.ts';
-import { etcdError, NotMemberError } from '../errors.ts';
+import { diskProblemOf, etcdError, NotMemberError } from '../errors.ts';
 import { WatchHub } from '../mvcc/watch-hub.ts';
 import { allMembers, confOf } from '../raft/quorum.ts';
 import { Raft } from '../raft/raft.ts';
@@ -30,6 +32,7 @@ import { compactLog } from './log-compaction.ts';
 import { MemberBackend } from './member-backend.ts';
 import type { EtcdMemberConfig } from './member-config.ts';
 import { Peers } from './peers.ts';
+import type { ReadOnlyMode } from './read-only.ts';
 import { Replica } from './replica.ts';
 import { loadSnapshot, takeSnapshot } from './snapshot.ts';
 import { State } from './state.ts';
@@ -75,6 +78,12 @@ export class EtcdMember {
   /** Resolves with the fatal error if the member fails. */
   readonly failed: Promise<unknown>;
 
+  /** Names this member and its disk while a write waits for space. */
+  diskProblem: string | undefined;
+  /** Loaded when this member or a peer first has a full disk. */
+  readOnlyMode: ReadOnlyMode | undefined;
+
+  private readonly halting = new AbortController();
   private readonly storage: Storage;
   private readonly incarnation: string;
   private readonly leases: LeaseKeeper;
@@ -109,7 +118,8 @@ export class EtcdMember {
     this.timeout = baseRequestTimeoutMs + 2 * electionTicks * this.tick;
     this.incarnation = randomHex(env.random, 12);
     this.backend = new MemberBackend(this);
-    this.storage = new Storage(env.disk, config.compressesDisk);
+    const disk = waitingForSpace(env.disk, env.clock, this.halting.signal, (error) => this.diskChanged(error));
+    this.storage = new Storage(disk, config.compressesDisk);
     this.leases = new LeaseKeeper(this);
     this.failed = new Promise((resolve) => {
       this.resolveFailed = resolve;
@@ -125,7 +135,7 @@ export class EtcdMember {
         if (message.to !== this.identity?.id) return;
         this.heardAt.set(message.from, this.now());
         this.ticker?.catchUp();
-        this.replica?.receive(message);
+        if (!this.readOnlyMode?.drops(message)) this.replica?.receive(message);
       },
       committed: (index, term) => {
         if (this.replica?.raft.log.matches(index, term)) this.replica.raft.log.commitTo(index);
@@ -206,6 +216,23 @@ export class EtcdMember {
     this.config.onDamage?.(damage);
   }
 
+  private diskChanged(error: Error | undefined): void {
+    this.diskProblem = error && diskProblemOf(this.config.name, error);
+    this.config.onDiskFull?.(error?.message);
+    // If the module cannot be loaded, requests time out until there is space.
+    this.loadReadOnlyMode().then(
+      (mode) => mode.diskChanged(),
+      () => {},
+    );
+  }
+
+  async loadReadOnlyMode(): Promise<ReadOnlyMode> {
+    const replica = await this.up;
+    const { ReadOnlyMode } = await loadModule(() => import('./read-only.ts'));
+    this.readOnlyMode ??= new ReadOnlyMode(this, replica);
+    return this.readOnlyMode;
+  }
+
   private run({ hardState, log, snapshot }: Loaded): void {
     if (this.stopped || !this.identity) return;
     const { identity, env } = this;
@@ -272,6 +299,7 @@ export class EtcdMember {
       if (++ticks % leaseTicks === 0) this.leases.tick();
       if (this.peers.paused) return;
       replica.tick();
+      this.readOnlyMode?.tick();
       this.watchLeader();
       // A member that does not campaign sends no message to which a peer could respond that it was removed.
       const { promotable, sinceLeader } = replica.raft;
@@ -394,7 +422,8 @@ export class EtcdMember {
 
   /** Closes watches after three election timeouts without a leader, so that clients fail over. */
   private watchLeader(): void {
-    this.lostLeaderTicks = this.replica?.raft.leader === '' ? this.lostLeaderTicks + 1 : 0;
+    const lacksLeader = this.replica?.raft.leader === '' && !this.readOnlyMode?.isReadOnly;
+    this.lostLeaderTicks = lacksLeader ? this.lostLeaderTicks + 1 : 0;
     if (this.lostLeaderTicks === 3 * electionTicks) for (const stream of [...this.streams]) stream.noLeader();
   }
 
@@ -416,8 +445,8 @@ export class EtcdMember {
       .saveOwnSnapshot(this.appliedPoint(), snapshot, store.sizeInUse)
       .then((oldest) => store.forgetBuried(oldest))
       .catch((error: unknown) => {
-        // The next WAL write handles a deleted disk.
-        if (!(error instanceof LostDiskError)) this.fail(error);
+        // The next WAL write handles a deleted or full disk.
+        if (!(error instanceof LostDiskError || error instanceof FullDiskError)) this.fail(error);
       })
       .finally(() => snapshot.release());
   }
@@ -433,6 +462,7 @@ export class EtcdMember {
   /** Stops immediately, without transferring leadership. */
   halt(): void {
     this.stopped = true;
+    this.halting.abort(etcdError('stopped'));
     this.ticker?.stop();
     for (const cancel of this.cancels) cancel();
     this.replica?.stop();

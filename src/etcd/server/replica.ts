@@ -83,6 +83,10 @@ export class Replica {
   private counter = 0;
   /** A disk write is in progress. */
   writing = false;
+  /** The last index that the write in progress leaves untouched. Undefined if it replaces the log. */
+  private beforeWrite: number | undefined;
+  /** While set, proposals fail with this error. */
+  refusal: EtcdError | undefined;
   private scheduled = false;
   private stopped = false;
 
@@ -121,8 +125,8 @@ export class Replica {
   }
 
   private enqueue(command: Command, done: Pending['done'], term?: number): void {
-    if (this.pending.size >= maxPending) {
-      done({ error: etcdError('tooManyRequests') });
+    if (this.refusal || this.pending.size >= maxPending) {
+      done({ error: this.refusal ?? etcdError('tooManyRequests') });
       return;
     }
     const id = `${this.tag}.${++this.counter}`;
@@ -199,12 +203,31 @@ export class Replica {
     if (this.stopped) return;
     this.stopped = true;
     const error = etcdError('stopped');
-    for (const pending of this.pending.values()) pending.done({ error });
-    this.pending.clear();
+    this.abandonWrites(error);
     for (const read of this.takeAllReads()) read.done(error);
   }
 
-  private takeAllReads(): PendingRead[] {
+  /** Rejects the proposals that are not in the log yet, and later ones until `refusal` is cleared. */
+  refuseWrites(error: EtcdError): void {
+    this.refusal = error;
+    for (const { id } of this.queue.splice(0)) this.refuse(id, error);
+  }
+
+  /** Responds to the proposals in the log, which may still be applied. */
+  abandonWrites(error: EtcdError): void {
+    for (const pending of this.pending.values()) pending.done({ error });
+    this.pending.clear();
+  }
+
+  /** The last index of the log that is on disk. Undefined while a leader's snapshot is being installed. */
+  get durableIndex(): number | undefined {
+    const { handedOver } = this.raft.log;
+    if (this.raft.hasUnsavedSnapshot) return undefined;
+    if (!this.writing) return handedOver;
+    return this.beforeWrite === undefined ? undefined : Math.min(handedOver, this.beforeWrite);
+  }
+
+  takeAllReads(): PendingRead[] {
     const reads = [
       ...this.waitingReads,
       ...[...this.requestedReads.values()].flat(),
@@ -265,11 +288,11 @@ export class Replica {
     }
   }
 
-  private refuse(id: string): void {
+  private refuse(id: string, error = etcdError('leaderChanged')): void {
     const pending = this.pending.get(id);
     this.pending.delete(id);
     this.queue = this.queue.filter((proposal) => proposal.id !== id);
-    pending?.done({ error: etcdError('leaderChanged') });
+    pending?.done({ error });
   }
 
   /** Batches waiting reads into one ReadIndex request. Only one is in flight at a time. */
@@ -299,6 +322,7 @@ export class Replica {
       return;
     }
     this.writing = true;
+    this.beforeWrite = unsaved.snapshot ? undefined : (unsaved.entries[0]?.index ?? Infinity) - 1;
     if (unsaved.snapshot) this.load(unsaved.snapshot);
     this.host.save(unsaved, () => {
       this.writing = false;

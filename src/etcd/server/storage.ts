@@ -4,7 +4,7 @@
 // dropped, since it holds the hard state. The identity is written after the first record, so that the loss of either is
 // detectable.
 
-import { CorruptLogError, type Disk, type Log, locate } from '../../env/disk.ts';
+import { CorruptLogError, type Disk, ignoreFullDisk, type Log, locate } from '../../env/disk.ts';
 import { sealJson, unsealJson } from '../../lib/encoding/checksum.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { RaftLog } from '../raft/log.ts';
@@ -138,7 +138,8 @@ export class Storage {
     while (keep < this.records.length - 1 && (this.records[keep] as { lastEntry: number }).lastEntry <= index) keep++;
     if (keep === 0) return;
     this.records = this.records.slice(keep);
-    await this.log.dropBefore((this.records[0] as { record: number }).record);
+    // Covered records are harmless, and the next call drops them too.
+    await this.log.dropBefore((this.records[0] as { record: number }).record).catch(ignoreFullDisk);
   }
 
   get tornTail(): string | undefined {

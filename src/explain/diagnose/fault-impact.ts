@@ -50,10 +50,7 @@ export function faultImpact(faulty: FaultyProcess, context: FaultContext): Fault
   if (outage) return { sentence: outage };
   const degradation = describeDegradation(faulty, context);
   if (degradation) return { sentence: degradation };
-  if (faulty.how === 'full') {
-    const { sentence, ...rest } = faultImpact({ ...faulty, how: 'off' }, context);
-    return { ...rest, sentence: `It stopped because a write to its full disk failed. ${sentence}` };
-  }
+  if (faulty.how === 'full') return faultImpact({ ...faulty, how: 'off' }, context);
   if (faulty.role === 'node') return nodeImpact(faulty, context);
 
   const sameRole =
@@ -107,7 +104,7 @@ function describeEtcdFault(faulty: FaultyProcess, { storeLeader }: FaultContext,
 /** For a control-plane node whose fault the other nodes cannot make up for. */
 function controlPlaneOutage({ how }: FaultyProcess, { processes }: FaultContext): string | undefined {
   const members = etcdVoters(processes);
-  if (how === 'full') return 'Its etcd member exits at its next write, and crash-loops until there is space.';
+  if (how === 'full') return 'Its etcd member accepts no writes until there is space. Real etcd would exit.';
   if (how === 'cut' && members.length === 1) {
     return 'The control plane cannot reach the workers, and marks them NotReady after 50 s. Their containers keep running.';
   }
@@ -179,7 +176,7 @@ function describeDegradation(
   }
   if (how === 'full' && state === 'running') {
     return role === 'etcd'
-      ? 'It can serve reads, but stops at its next disk write: a Raft member must persist its log and its vote.'
+      ? 'It accepts no writes, because a Raft member must persist its log. If the others are a quorum, they continue without it. Otherwise the cluster is read-only.'
       : 'Its next disk write will fail.';
   }
   return undefined;

@@ -5,7 +5,7 @@
   import { useFeatures } from '../state/features.ts';
 
   let { restart }: { restart: () => Promise<void> } = $props();
-  const { connection, dialogs, faults, files, layout, lists } = useFeatures();
+  const { connection, dialogs, files, layout, lists } = useFeatures();
   const real = $derived(connection.cluster?.real);
   const bridge = $derived(connection.cluster?.bridge);
 
@@ -19,14 +19,17 @@
     return link?.subscribe(update);
   });
 
-  /** Failed processes, grouped by message. ActiveFaults reports injected disk faults. */
+  /** Failed processes, grouped by message. */
   const failures = $derived.by(() => {
     const namesByMessage = new Map<string, string[]>();
     for (const { name, state, message = '' } of connection.processesNow)
-      if (state === 'failed' && !connection.nodeOf(name) && !faults.troubles.get(name)?.diskFull)
-        pushTo(namesByMessage, message, name);
+      if (state === 'failed' && !connection.nodeOf(name)) pushTo(namesByMessage, message, name);
     return [...namesByMessage];
   });
+
+  const troubledMembers = $derived(
+    connection.processesNow.filter(({ role, state, message }) => role === 'etcd' && state === 'running' && message),
+  );
 </script>
 
 {#if connection.failure}
@@ -78,25 +81,13 @@
 {/if}
 
 {#if files.storageFailed}
-  {const [first, ...others] = $derived(files.unsaved)}
-  <div class="sized banner waiting" role="alert">
-    <Icon name="warning" />
-    {#if first}
-      <p>
-        <strong>
-          Your changes to <span translate="no">{first.name}</span>{others.length > 0
-            ? ` and ${others.length} more`
-            : ''} are not saved: {first.error}.
-        </strong> They stay in the editor, and saving is retried. Free some space, or download your files before you close
-        the tab.
-      </p>
-    {:else}
-      <p>
-        <strong>Your files may not be saved.</strong> Browser storage is unavailable ({files.openError}). Files saved
-        earlier may be missing here, but have not been deleted. Download your work before you reload or close the tab.
-      </p>
-    {/if}
-  </div>
+  {#await import('./UnsavedFilesBanner.svelte') then { default: UnsavedFilesBanner }}<UnsavedFilesBanner />{/await}
+{/if}
+
+{#if troubledMembers.length > 0}
+  {#await import('./EtcdDiskBanner.svelte') then { default: EtcdDiskBanner }}
+    <EtcdDiskBanner members={troubledMembers} />
+  {/await}
 {/if}
 
 <style>

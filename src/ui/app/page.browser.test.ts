@@ -183,9 +183,15 @@ describe('the page', () => {
     expect(await seriousProblems()).toEqual([]);
     await screen.getByRole('button', { name: 'Close' }).click();
 
-    cluster.fail('etcd-1', 'no space left on device');
-    cluster.fail('etcd-2', 'no space left on device');
-    await expect.element(screen.getByText('etcd-1, etcd-2 failed. no space left on device')).toBeVisible();
+    const storageIsFull = screen.getByText('Storage is full for etcd-3: no space left on device');
+    cluster.report('etcd-3', 'no space left on device');
+    await expect.element(storageIsFull).toBeVisible();
+    cluster.report('etcd-3', '');
+    await expect.element(storageIsFull).not.toBeInTheDocument();
+
+    cluster.fail('etcd-1', 'input/output error');
+    cluster.fail('etcd-2', 'input/output error');
+    await expect.element(screen.getByText('etcd-1, etcd-2 failed. input/output error')).toBeVisible();
     expect(await seriousProblems()).toEqual([]);
     await screen.getByRole('alert').getByRole('button', { name: 'Start', exact: true }).click();
     await expect.element(screen.getByRole('banner').first().getByText('2 nodes ready', { exact: true })).toBeVisible();

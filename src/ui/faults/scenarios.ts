@@ -135,7 +135,7 @@ const processFaultScenarios: readonly FaultScenario[] = [
     title: 'Full disk',
     verb: 'Fill up',
     icon: 'disk',
-    watch: 'An etcd member exits when it cannot write its log. The others continue while they have a quorum.',
+    watch: 'An etcd member that cannot write its log falls behind. The others continue while they have a quorum.',
     target: follower,
     play: (page, name) => page.faults.update(name, { diskFull: true }),
     undo: (page) => {

@@ -166,10 +166,7 @@ export class FaultControls {
     else if (how === 'frozen') this.update(name, { frozen: false });
     else if (how === 'slow') this.update(name, { delay: 0 });
     else if (how === 'lossy') this.update(name, { loss: 0 });
-    else if (how === 'full') {
-      this.update(name, { diskFull: false });
-      this.#connection.cluster?.faults.start(name);
-    }
+    else if (how === 'full') this.update(name, { diskFull: false });
     // Clocks are monotonic, so only a restart clears skew.
     else this.restart(name);
     this.read();

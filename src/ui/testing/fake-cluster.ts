@@ -154,6 +154,11 @@ export class FakeCluster implements Cluster {
     heal: (a, b) => this.#cuts.set(a, b, false),
   };
 
+  /** Sets the message of a process that keeps running. */
+  report(name: string, message: string): void {
+    this.#set(name, 'running', message);
+  }
+
   fail(name: string, message: string): void {
     this.#set(name, 'failed', message);
   }

@@ -130,6 +130,18 @@ test('a full database rejects the newest record alone', async () => {
   expect(await readAfterRestart()).toEqual(upTo(128));
 });
 
+test('a journal that cannot be checkpointed is still read, and is checkpointed when there is space', async () => {
+  const { open, readAfterRestart } = setUp();
+  await write(await open(), upTo(5));
+  const full = vi.spyOn(IndexedDbLog.prototype, 'appendAll').mockRejectedValue(new FullDiskError());
+  const log = await open();
+  expect((await log.read()).map(({ index }) => index)).toEqual(upTo(5));
+  await expect(write(log, [6])).rejects.toBeInstanceOf(FullDiskError);
+  full.mockRestore();
+  await write(log, [6]);
+  expect(await readAfterRestart()).toEqual(upTo(6));
+});
+
 test('a torn last record is truncated; a corrupt record or a missing first one is an error', async () => {
   const frame = 18;
   const after = async (change: (bytes: Uint8Array) => Uint8Array) => {
