@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { monotonic } from '../lib/async/date-steps.ts';
 import { every } from './clock.ts';
-import { expectWork, heartbeatClock, noticeMs, Poll } from './heartbeat.ts';
+import { expectWork, heartbeatClock, Poll } from './heartbeat.ts';
 import { ScaledClock } from './scaled-clock.ts';
 import { Simulation } from './simulated/simulation.ts';
 
@@ -40,16 +40,10 @@ describe('runUntilIdle', () => {
     expect(simulation.now()).toBe(hour + 1);
   });
 
-  test.each([
-    ['a kill', (simulation: Simulation) => simulation.kill('b')],
-    ['a partition', (simulation: Simulation) => simulation.network.cut('a', 'b')],
-    ['a freeze', (simulation: Simulation) => simulation.setFaults('b', { frozen: true })],
-  ])('lets heartbeats notice %s', async (_, inject) => {
-    const { simulation, beats } = setup();
-    simulation.env('b');
-    inject(simulation);
-    expect(await simulation.runUntilIdle({ horizon: 5000, limit })).toBe(true);
-    expect(beats).toEqual([10_000, 20_000, 30_000]);
+  test('does not wait for heartbeats outside any process', async () => {
+    const { simulation } = setup();
+    for (const clock of [simulation, simulation.clock]) every(heartbeatClock(clock), 1000, () => {});
+    expect(await simulation.runUntilIdle({ limit })).toBe(true);
   });
 
   test('does not wait for the timers of a dead process', async () => {
@@ -57,7 +51,7 @@ describe('runUntilIdle', () => {
     clock.after(hour, () => {});
     simulation.kill('a');
     await simulation.runUntilIdle({ limit });
-    expect(simulation.now()).toBe(noticeMs);
+    expect(simulation.now()).toBe(0);
   });
 });
 

@@ -1,6 +1,7 @@
 // The one way to put a cluster together. The page, `drydock serve`, the library, figures, lesson checks, `whatif`,
 // assignments and tests differ only in the parts that they pass.
 
+import { expectWork } from '../../env/heartbeat.ts';
 import type { ProcessIntent } from '../../env/intent.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { randomHex } from '../../env/random.ts';
@@ -85,6 +86,9 @@ export interface AssembledCluster<Program, H extends Host<Program> = Host<Progra
   halt(): void;
 }
 
+/** The others learn of these only from missed heartbeats. */
+const silencingFaults: ProcessIntent['type'][] = ['killed', 'failed', 'cut', 'frozen', 'diskFull', 'latency', 'loss'];
+
 /** Starts nothing: call `boot` or `launch`. */
 export function assembleCluster<Program, H extends Host<Program>>(
   assembly: Assembly<Program, H>,
@@ -102,6 +106,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
   const plan: ClusterPlan = { ...assembly.plan, config, credentials };
 
   function record(component: string, ...intents: ProcessIntent[]): void {
+    if (intents.some(({ type }) => silencingFaults.includes(type))) expectWork(host.timers);
     const traceId = randomHex(host.random, 32);
     const span = { traceId, spanId: traceId.slice(16) };
     const causes = [{ reason: 'sandbox' }];

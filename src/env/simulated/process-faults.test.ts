@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { every } from '../clock.ts';
 import { FullDiskError } from '../disk.ts';
-import { noticeMs } from '../heartbeat.ts';
 import { LocalNetwork } from '../node/local-network.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { createMemoryDisks } from './memory-disk.ts';
@@ -67,7 +66,6 @@ describe('the clock of a process', () => {
     const simulation = new Simulation();
     every(simulation.env('a').clock, 1, () => {});
     stop(simulation);
-    await simulation.run(noticeMs);
     let checks = 0;
     await simulation.runUntil(() => ++checks < 0, 3_600_000);
     expect(checks).toBe(2);

@@ -9,7 +9,6 @@ import { connectionError } from '../../lib/http/fetch-errors.ts';
 import { HttpClientLink, HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
 import type { Link, LinkMessage } from '../../lib/http/link.ts';
 import type { Clock } from '../clock.ts';
-import { expectWork } from '../heartbeat.ts';
 import { MessageDelay } from '../message-delay.ts';
 import type { Channel, Closable, Handler, Network } from '../network.ts';
 import { addressOf } from '../network.ts';
@@ -97,7 +96,6 @@ export class SimulatedNetwork {
   cut(a: string, b: string): void {
     const id = ++this.#cutCount;
     this.#cuts.set(pairKey(a, b), id);
-    expectWork(this.#time);
     this.#time.after(resetAfter, () => {
       if (this.#cuts.get(pairKey(a, b)) !== id) return;
       for (const link of this.#linksBetween(a, b)) link.abort();

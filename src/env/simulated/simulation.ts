@@ -17,7 +17,7 @@ import { cryptoIdle, cryptoSettled, orderCrypto } from '../crypto.ts';
 import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { withDiskFullFault } from '../full-disk.ts';
-import { expectWork, noticeMs } from '../heartbeat.ts';
+import { noticeMs } from '../heartbeat.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
@@ -78,14 +78,16 @@ export class Simulation {
   readonly timeSync = this.#timeSyncWhile(() => true);
   /** Virtual time without date steps. */
   readonly #base: Clock = { now: () => this.#now, after: (ms, callback) => this.after(ms, callback) };
-  /** Likewise, but without the skips. */
-  readonly #heartbeatBase: Clock = {
+  /** For heartbeats outside any process. Their time is virtual time without date steps and skips. */
+  readonly heartbeats: HeartbeatClock = {
     now: () => this.#now - this.#idleSkipped,
     after: (ms, callback) => this.#events.add(this.#now + Math.max(0, ms), callback, 'heartbeat'),
+    onSkip: (callback) => this.#onSkip(callback),
   };
   readonly #clusterTime = new SimulatedClock(this.#base);
+  readonly #clusterHeartbeatTime = new SimulatedClock(this.heartbeats);
   /** Cluster time: virtual time without the pauses. */
-  readonly clock = this.#withDate(this.#clusterTime, () => true);
+  readonly clock = this.#clockOf(this.#clusterTime, this.#clusterHeartbeatTime, () => true);
   readonly #options: SimulationOptions;
   readonly #events = new TimerHeap();
   readonly #processes = new Map<string, Process>();
@@ -127,12 +129,22 @@ export class Simulation {
     for (const listener of this.#stepListeners) listener();
   }
 
-  #withDate(time: SimulatedClock, isAlive: () => boolean): Clock {
+  #clockOf(time: SimulatedClock, heartbeatTime: SimulatedClock, isAlive: () => boolean): Clock {
     return {
       now: () => time.now() + this.#skipped,
       timeSync: this.#timeSyncWhile(isAlive),
       after: (ms, callback) => time.after(ms, callback),
+      heartbeats: {
+        now: () => heartbeatTime.now(),
+        after: (ms, callback) => heartbeatTime.after(ms, callback),
+        onSkip: (callback) => this.#onSkip(() => isAlive() && callback()),
+      },
     };
+  }
+
+  #onSkip(listener: () => void): Cancel {
+    this.#skipListeners.add(listener);
+    return () => this.#skipListeners.delete(listener);
   }
 
   #timeSyncWhile(isAlive: () => boolean): TimeSync {
@@ -159,10 +171,10 @@ export class Simulation {
   env(name: string): Env {
     if (this.#processes.get(name)?.alive) throw new Error(`${name} is running; kill it first`);
     const time = new SimulatedClock(this.#base);
-    const heartbeatTime = new SimulatedClock(this.#heartbeatBase);
+    const heartbeatTime = new SimulatedClock(this.heartbeats);
     const process = { name, alive: true, time, heartbeatTime, faults: {} } as Process;
     this.#setClock(process);
-    const clock = { ...this.#withDate(time, () => process.alive), heartbeats: this.#heartbeatsOf(process) };
+    const clock = this.#clockOf(time, heartbeatTime, () => process.alive);
     // Each process has its own source, so that an extra draw in one does not affect the others.
     const random = seededRandom(Math.floor(this.random.next() * 2 ** 32));
     process.trace = new ProcessTrace(name, clock, random, {
@@ -189,19 +201,6 @@ export class Simulation {
     return process.env;
   }
 
-  #heartbeatsOf(process: Process): HeartbeatClock {
-    const { heartbeatTime } = process;
-    return {
-      now: () => heartbeatTime.now(),
-      after: (ms, callback) => heartbeatTime.after(ms, callback),
-      onSkip: (callback) => {
-        const listener = () => process.alive && callback();
-        this.#skipListeners.add(listener);
-        return () => this.#skipListeners.delete(listener);
-      },
-    };
-  }
-
   /** Kills a process, dropping its pending timers, deliveries and responses. Its disk is preserved. */
   kill(name: string): void {
     const process = this.#processes.get(name);
@@ -210,7 +209,6 @@ export class Simulation {
     process.time.stop();
     process.heartbeatTime.stop();
     this.network.down(name);
-    expectWork(this.clock);
   }
 
   isAlive(name: string): boolean {
@@ -224,7 +222,6 @@ export class Simulation {
     process.faults = faults;
     this.#setClock(process);
     this.network.setFaults(name, faults);
-    if (Object.values(faults).some(Boolean)) expectWork(this.clock);
   }
 
   get paused(): boolean {
@@ -234,8 +231,11 @@ export class Simulation {
   /** Stops or restarts cluster time and the clocks of all processes. */
   setPaused(paused: boolean): void {
     this.#paused = paused;
-    if (paused) this.#clusterTime.stop();
-    else this.#clusterTime.run(this.#clusterTime.now() - this.#now);
+    const offset = this.#clusterTime.now() - this.#now;
+    for (const time of [this.#clusterTime, this.#clusterHeartbeatTime]) {
+      if (paused) time.stop();
+      else time.run(offset);
+    }
     for (const process of this.#processes.values()) if (process.alive) this.#setClock(process);
   }
 
