@@ -4,7 +4,7 @@ import type { EtcdClient } from '../etcd/client/types.ts';
 import type { Duplex } from '../lib/socket.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
 import type { AuditPolicy } from './audit/policy.ts';
-import type { CertificateVerifier, StaticToken } from './auth/authenticator.ts';
+import type { CertificateVerifier, StaticToken, TokenAuthenticator } from './auth/authenticator.ts';
 import type { RequestFaultPolicy } from './faults/request-faults.ts';
 import type { RetentionLimits } from './storage/retention.ts';
 
@@ -24,6 +24,8 @@ export interface ApiServerConfig {
   etcd: EtcdClient;
   /** --token-auth-file. */
   tokens: StaticToken[];
+  /** Recognizes further tokens, which may be added while the server runs. */
+  authenticate?: TokenAuthenticator | undefined;
   /** --service-cluster-ip-range. Default 10.96.0.0/16. */
   serviceCidr?: string;
   /** --service-node-port-range. Default 30000-32767. */

@@ -82,7 +82,11 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
     // As upstream, AlwaysAllow disables anonymous access.
     authenticator: new Authenticator(
       config.tokens,
-      [(token) => tokens.verify(token), bootstrapTokens(catalog, env.clock)],
+      [
+        ...(config.authenticate ? [config.authenticate] : []),
+        (token) => tokens.verify(token),
+        bootstrapTokens(catalog, env.clock),
+      ],
       config.frontKey,
       !allowsAll && config.anonymousAuth !== false,
       config.verifyCertificate,

@@ -201,6 +201,9 @@ const commands: Command[] = [
       text('authorization-mode', 'RBAC or AlwaysAllow', { default: 'RBAC' }),
       text('admission-control-config-file', 'AdmissionConfiguration with PodSecurity defaults and exemptions'),
       text('scheduler-config', "KubeSchedulerConfiguration, like kube-scheduler's --config"),
+      strings('controllers', "The built-in controllers to run, such as '*,-replicaset-controller' (default: all)"),
+      strings('manifests', 'Files or folders to apply at the start, CustomResourceDefinitions first'),
+      int('seed', "Seed for generated names and the scheduler's tie-breaks (default: random)"),
       bool('no-controllers', 'Run only etcd and the API server'),
     ],
     notes: [

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { expandHome } from '../bridge/files/expand-home.ts';
 import { realNow } from '../env/scaled-clock.ts';
 import { lessonsOf } from '../lessons/courses/format.ts';
 import { attempt } from '../lib/errors.ts';
@@ -15,7 +16,7 @@ import { type CourseSiteOptions, courseSite, readValidCourse, type ValidCourse }
 import type { SiteFiles } from './course/site-files.ts';
 import { updateWarnings } from './course/update-warnings.ts';
 import { checkTarget, realPathOf, retentionDays, writeSite } from './course/write-site.ts';
-import { expandHome, optional } from './flags.ts';
+import { optional } from './flags.ts';
 import { readOutboundFlags } from './outbound-flags.ts';
 
 function checkOverlap(target: string, site: string, read: ValidCourse | undefined): void {

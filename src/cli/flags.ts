@@ -1,6 +1,5 @@
 // Validates the values of flags that several subcommands share.
 
-import { homedir } from 'node:os';
 import { agentAddress, isAgent } from '../bridge/docker/agent/agents.ts';
 import { CliError } from '../command/errors.ts';
 import type { Flags } from '../command/flags.ts';
@@ -60,6 +59,3 @@ export function dockerSockets(addresses: string[], agents = false): string[] {
   if (twice) throw new Error(`--docker names ${twice} twice`);
   return sockets;
 }
-
-/** Shells do not expand the "~" in `--flag=~/path`. */
-export const expandHome = (path: string | undefined) => path?.replace(/^~(?=[/\\]|$)/, () => homedir());

@@ -2,6 +2,7 @@
 
 import open from 'open';
 import { isAgent } from '../bridge/docker/agent/agents.ts';
+import { expandHome } from '../bridge/files/expand-home.ts';
 import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
 import { openRequests } from '../bridge/remote-cluster/requests.ts';
 import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../bridge/site/bridged-site.ts';
@@ -16,7 +17,7 @@ import { addressesOf, banner } from './banner.ts';
 import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './built-site.ts';
 import type { Call } from './commands.ts';
 import { bundledImagesOf, readDockerHostFlags } from './docker-flags.ts';
-import { dockerSockets, expandHome, listenError, optional, portFlag } from './flags.ts';
+import { dockerSockets, listenError, optional, portFlag } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
 import { readOutboundFlags } from './outbound-flags.ts';
 

@@ -3,24 +3,20 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { addonClient, waitForAddons } from '../addons/manager/operations.ts';
-import { withDependencies } from '../addons/registry.ts';
 import { waitForDefaultObjects } from '../bridge/docker/default-objects.ts';
 import { writePrivateFile } from '../bridge/files/private-file.ts';
 import { stateDirectory } from '../bridge/files/state-directory.ts';
 import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
 import type { ServeOptions } from '../bridge/headless/options.ts';
+import { waitForEnabledAddons, waitForNodes, waitForServiceAccount } from '../bridge/headless/readiness.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
 import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
 import { realClock, wallNow } from '../env/scaled-clock.ts';
-import { monotonic } from '../lib/async/date-steps.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { Call } from './commands.ts';
 import { quotePath } from './quote.ts';
 import { exitCodeFor, runCommand } from './serve-command.ts';
 import { readServeOptions } from './serve-flags.ts';
-import { waitForNodes, waitForServiceAccount } from './serve-nodes.ts';
 
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 const printError = (line: string) => void process.stderr.write(`${line}\n`);
@@ -44,18 +40,24 @@ export async function serve({ flags, args: command }: Call): Promise<void> {
   let temporaryFile: string | undefined;
   let exitCode = 0;
   try {
-    if (docker?.nodes || hasCommand) await waitForNodes(cluster, startedAt, interrupt);
-    if (hasCommand && options.controllers) await waitForServiceAccount(cluster, interrupt);
+    const wait = { cluster, clock: cluster.host.timers, signal: interrupt };
+    const manifests = flags.list('manifests');
+    const needsPods = hasCommand || manifests.length > 0;
+    if (docker?.nodes || needsPods) await waitForNodes(wait, startedAt, options.enabledControllers);
+    if (needsPods && options.controllers) await waitForServiceAccount(wait, options.enabledControllers);
     if (docker?.nodes && options.controllers) {
       const warning = await waitForDefaultObjects(cluster, realClock, interrupt);
       if (warning) printError(warning);
     }
     if (Array.isArray(options.addons)) {
-      const addons = reportAddons(cluster, options.addons);
+      const addons = waitForEnabledAddons(wait, options.addons, ({ addon, message }) => {
+        if (message) printError(`${addon.name}: ${message}`);
+      });
       // Without a command, the cluster keeps running after a failure, so that the cause can be fixed.
       const reported = hasCommand ? addons : addons.catch((error) => printError(`error: ${messageOf(error)}`));
-      await Promise.race([reported, interrupted]);
+      await reported;
     }
+    if (manifests.length > 0 && !interrupt.aborted) await preload(cluster, manifests);
     if (!hasCommand) {
       if (!interrupt.aborted) temporaryFile = printAccess(cluster, options);
       await interrupted;
@@ -67,6 +69,12 @@ export async function serve({ flags, args: command }: Call): Promise<void> {
     await cluster.stop();
   }
   process.exit(exitCode);
+}
+
+async function preload(cluster: Headless, manifests: string[]): Promise<void> {
+  const { openKubectl } = await import('../bridge/headless/kubectl.ts');
+  const { applyManifests } = await import('../bridge/headless/manifests.ts');
+  await applyManifests(openKubectl(cluster, { fetch: cluster.fetch, clock: cluster.host.timers }), manifests);
 }
 
 /**
@@ -101,22 +109,3 @@ const farewell = ({ dataDir, docker }: ServeOptions) =>
   dataDir === undefined
     ? 'Removing the cluster from the engine'
     : `Pods keep running. To remove them: ${commandLine('down')} --data-dir=${quotePath(dataDir)} --docker=${quotePath(docker?.sockets[0] ?? '')}`;
-
-const addonPollMs = 250;
-
-/** Waits for the add-ons, and prints their progress. */
-function reportAddons(cluster: Headless, names: string[]): Promise<unknown> {
-  return waitForAddons(
-    addonClient((path, init) => cluster.fetch(path, init)),
-    withDependencies(names),
-    ['Ready'],
-    {
-      now: () => monotonic(cluster.clock),
-      sleep: () => sleep(addonPollMs),
-      timeoutMs: 120_000,
-      onProgress({ addon, message }) {
-        if (message) printError(`${addon.name}: ${message}`);
-      },
-    },
-  );
-}

@@ -1,9 +1,10 @@
 // The flags of `drydock up` and `drydock down`.
 
+import { expandHome } from '../bridge/files/expand-home.ts';
 import type { Flags } from '../command/flags.ts';
 import { checkDirectoryFlag } from './built-site.ts';
 import { readDockerClusterFlags } from './docker-flags.ts';
-import { dockerSockets, expandHome, optional, portFlag } from './flags.ts';
+import { dockerSockets, optional, portFlag } from './flags.ts';
 import { readOutboundFlags } from './outbound-flags.ts';
 
 export type UpFlags = ReturnType<typeof readUpFlags>;

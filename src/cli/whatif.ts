@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { Readable } from 'node:stream';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
+import { localFiles } from '../bridge/files/local-files.ts';
 import { CliError } from '../command/errors.ts';
 import type { Flags } from '../command/flags.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -13,7 +14,6 @@ import { limits } from '../whatif/input/limits.ts';
 import { renderReport } from '../whatif/text/render-report.ts';
 import { openWorkerPool, type StartWorker } from '../whatif/worker-pool.ts';
 import type { Call } from './commands.ts';
-import { localFiles } from './local-files.ts';
 
 const maxThreads = 4;
 /** Each thread keeps a second core busy with compilation and garbage collection. */

@@ -1,6 +1,7 @@
 // Dynamic imports for components. An import takes real time, so a simulation stops virtual time until it is done.
 
 import { isCryptoOrdered, withCrypto } from './crypto.ts';
+import { nextMacrotask } from './macrotask.ts';
 
 /** Explains why a script could not be downloaded. */
 export const reloadAdvice = 'The site was updated or cannot be reached. Reload the page.';
@@ -16,5 +17,5 @@ function explain(error: unknown): never {
 export function loadModule<T>(load: () => Promise<T>): Promise<T> {
   if (!isCryptoOrdered()) return load().catch(explain);
   // Always resolves in a later task, so that the order of events does not depend on whether the module was cached.
-  return withCrypto(() => load().finally(() => new Promise((resolve) => setTimeout(resolve))));
+  return withCrypto(() => load().finally(nextMacrotask));
 }

@@ -40,7 +40,8 @@ export async function runKubectl(args: string | string[], terminal: KubectlIo): 
     await suggestAddons(words, text, io);
     const manifests = io.hint ? manifestsRead(io).filter(({ generated }) => !generated) : [];
     if (manifests.length > 0)
-      for (const hint of (await import('./advice/hints.ts')).hintsFor(manifests, error)) io.hint?.(hint);
+      for (const hint of (await loadModule(() => import('./advice/hints.ts'))).hintsFor(manifests, error))
+        io.hint?.(hint);
     return exitCode;
   } finally {
     forgetManifests(io);
@@ -121,7 +122,11 @@ async function dispatch(words: string[], io: KubectlIo): Promise<number> {
       const mayBeAbsent = entry.name === 'config' || given.endsWith('/.kube/config');
       if (given && !mayBeAbsent && (await io.files.read(given)) === undefined)
         throw new CliError(`stat ${given}: no such file or directory`);
-      const opened = await (await import('./kubeconfig-file.ts')).openKubeconfig(list, io.files, io.config);
+      const opened = await (await loadModule(() => import('./kubeconfig-file.ts'))).openKubeconfig(
+        list,
+        io.files,
+        io.config,
+      );
       save = opened.save;
       return new Kube(io, flags, opened.store);
     },

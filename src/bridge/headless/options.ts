@@ -1,5 +1,6 @@
 // The options of a headless cluster, and the token file that they name.
 
+import type { TokenAuthenticator } from '../../apiserver/auth/authenticator.ts';
 import type { NodeConfig } from '../../cluster/config/config.ts';
 import type { DockerSettings } from '../../cri/docker/settings.ts';
 import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
@@ -9,6 +10,8 @@ export interface ServeOptions {
   bindAddress: string;
   kubeconfigOut: string | undefined;
   tokenAuthFile: string | undefined;
+  /** Recognizes further tokens. */
+  authenticate?: TokenAuthenticator;
   etcdServers: string[];
   dataDir: string | undefined;
   /** Recover a damaged data directory instead of refusing to start. */
@@ -22,7 +25,7 @@ export interface ServeOptions {
   dryRun?: boolean;
   /** Whether the controller manager, the scheduler and nodes run. */
   controllers: boolean;
-  /** As kube-controller-manager's --controllers. Default: all. */
+  /** The names of the controllers that run. Default: all. */
   enabledControllers?: string[] | undefined;
   /** Default: true, except with thousands of nodes. */
   leaderElect?: boolean;

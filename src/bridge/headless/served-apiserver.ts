@@ -42,6 +42,7 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
         ...config.tokens,
         ...(options.tokenAuthFile ? parseTokenFile(readFileSync(options.tokenAuthFile, 'utf8')) : []),
       ],
+      authenticate: options.authenticate,
       caBundle: authority.certificate,
       frontKey,
       authorizationMode: options.authorizationMode,

@@ -26,12 +26,17 @@ export interface NodeHostOptions {
   defersTrace?: boolean;
 }
 
+export interface NodeHost extends ThreadHost {
+  /** The ms of cluster time until the next timer that is not a heartbeat. */
+  nextWork(): number;
+}
+
 export const nodeHost =
-  (options: NodeHostOptions = {}): OpenHost<ThreadHost> =>
+  (options: NodeHostOptions = {}): OpenHost<NodeHost> =>
   (context) =>
     createNodeHost(options, context);
 
-function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip }: HostContext): ThreadHost {
+function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip }: HostContext): NodeHost {
   const { openDisk = nullDisk, tracing = true } = options;
   const report = options.defersTrace ? queueMicrotask : (work: () => void) => work();
   const network = new LocalNetwork();
@@ -44,7 +49,7 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       for (const process of alive.values()) setFaultyClock(process.clock, setting, process.faults);
     },
   });
-  const host: ThreadHost = {
+  const host: NodeHost = {
     clock,
     timers: clock.clock,
     random: systemRandom,
@@ -88,6 +93,10 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       process.faults = faults;
       setFaultyClock(process.clock, clock.setting, faults);
       network.setFaults(name, faults);
+    },
+    nextWork() {
+      const running = [...alive.values()].flatMap(({ clock, faults }) => (faults.frozen ? [] : clock));
+      return Math.min(...[clock.clock, ...running].map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
     },
     close: () => clock.close(),
   };

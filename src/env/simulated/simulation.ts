@@ -18,6 +18,7 @@ import type { Disk } from '../disk.ts';
 import type { Env } from '../env.ts';
 import { withDiskFullFault } from '../full-disk.ts';
 import { noticeMs } from '../heartbeat.ts';
+import { nextMacrotask } from '../macrotask.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
@@ -361,15 +362,4 @@ export class Simulation {
     if (!cryptoIdle()) return cryptoSettled();
     return this.#isNested ? undefined : nestedWork();
   }
-}
-
-const channel = typeof setImmediate === 'undefined' ? new MessageChannel() : undefined;
-
-/** One turn of the real event loop. */
-function nextMacrotask(): Promise<void> {
-  if (!channel) return new Promise((resolve) => setImmediate(resolve));
-  return new Promise((resolve) => {
-    channel.port1.onmessage = () => resolve();
-    channel.port2.postMessage(null);
-  });
 }

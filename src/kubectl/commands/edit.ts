@@ -2,6 +2,7 @@
 
 import { CliError } from '../../command/errors.ts';
 import { bool, text } from '../../command/flags.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { patchSchemaOf } from '../apply/patch-schema.ts';
 import { twoWayMergePatch, twoWayStrategicPatch } from '../apply/strategic.ts';
 import type { Command } from '../cli/command.ts';
@@ -56,7 +57,7 @@ export const command: Command = {
       async take(subject, edited) {
         const schema = await patchSchemaOf(kube.io, kube.client, subject.resource);
         if (flags.bool('save-config')) {
-          const { modifiedConfiguration } = await import('../apply/client-side.ts');
+          const { modifiedConfiguration } = await loadModule(() => import('../apply/client-side.ts'));
           edited.metadata.annotations = {
             ...edited.metadata.annotations,
             [lastApplied]: modifiedConfiguration(edited).text,

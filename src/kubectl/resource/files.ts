@@ -182,7 +182,7 @@ export async function readObjects(
   for (const name of names) {
     if (name.startsWith(kustomized)) {
       const folder = name.slice(kustomized.length);
-      const { buildKustomization } = await import('../kustomize/build.ts');
+      const { buildKustomization } = await loadModule(() => import('../kustomize/build.ts'));
       const built = await buildKustomization(io, folder);
       for (const object of built) objects.push({ object, source: folder });
       // The CRDs may belong to an add-on, which gets a hint.

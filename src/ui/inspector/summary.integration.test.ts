@@ -5,9 +5,9 @@ import { createClusterReader, find } from '../../explain/cluster-reader.ts';
 import { lastChange } from '../../explain/fields/last-change.ts';
 import { explainSummaryValue } from '../../explain/fields/summary-values.ts';
 import { causalChain } from '../../explain/narrate/causal-chain.ts';
+import { collect } from '../../kubectl/collect.ts';
 import { createKubeconfig, runKubectl } from '../../kubectl/index.ts';
 import { kinds, pathOf } from '../state/kube.ts';
-import { collect } from '../state/kubectl.ts';
 import { readerOf, summaryOf } from './summary.ts';
 
 const pods = 'template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: nginx}]}}';

@@ -12,12 +12,13 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { loadModule } from '../../env/load-module.ts';
+import { collect } from '../../kubectl/collect.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
-import { collect, type KubectlModule } from '../state/kubectl.ts';
+import type { KubectlModule } from '../state/kubectl.ts';
 import { describeFaults } from './contents.ts';
 
 export interface RecipeContext {

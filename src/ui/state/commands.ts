@@ -3,6 +3,7 @@
 import { createSubscriber } from 'svelte/reactivity';
 import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
 import { currentSandbox, mayRunDotfiles, readStored, writeStored } from '../../cluster/storage/index.ts';
+import { collect } from '../../kubectl/collect.ts';
 import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
 import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../shell/command.ts';
@@ -10,7 +11,7 @@ import { examMode } from './exam-mode.svelte.ts';
 import type { Features } from './features.ts';
 import { isFigure } from './figure-mode.ts';
 import type { openInternet, Requester } from './internet.ts';
-import { collect, type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
+import { type KubectlModule, kubectlClock, type ShellModule } from './kubectl.ts';
 import { pause } from './page-time.ts';
 import { isViewId } from './view-ids.ts';
 

@@ -1,7 +1,6 @@
 // kubectl as the page runs it: one program (src/kubectl), loaded when first needed, with the editor's files and the
 // cluster's clock.
 
-import type { KubectlResult } from '../../cluster/cluster.ts';
 import type { Clock } from '../../env/clock.ts';
 import { dilatedClock } from '../../env/dilation/clock.ts';
 import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
@@ -29,27 +28,6 @@ export interface ShellModule {
   isIncomplete(text: string): boolean;
   /** Strips a pasted prompt from a line. Returns undefined if it has none. */
   withoutPrompt(line: string): string | undefined;
-}
-
-/** Runs a non-interactive command and collects its output. */
-export async function collect<Io extends Omit<KubectlIo, 'stdout' | 'stderr'>>(
-  run: (io: Io & Pick<KubectlIo, 'stdout' | 'stderr'>) => Promise<number>,
-  io: Io,
-): Promise<KubectlResult> {
-  const out = new TextDecoder();
-  const err = new TextDecoder();
-  let stdout = '';
-  let stderr = '';
-  const exitCode = await run({
-    ...io,
-    stdout: (data) => {
-      stdout += typeof data === 'string' ? data : out.decode(data, { stream: true });
-    },
-    stderr: (data) => {
-      stderr += typeof data === 'string' ? data : err.decode(data, { stream: true });
-    },
-  });
-  return { stdout, stderr, exitCode };
 }
 
 /** Cluster time for timestamps, but timers in dilated time, so that commands work while the cluster is paused. */

@@ -8,10 +8,10 @@ import { openPage } from '../../cluster/storage/testing/page.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { FileTree } from '../../files/file-tree.ts';
 import { memoryFiles } from '../../files/memory-files.ts';
+import { collect } from '../../kubectl/collect.ts';
 import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 import { Shell } from '../../shell/shell.ts';
 import type { Features } from '../state/features.ts';
-import { collect } from '../state/kubectl.ts';
 import { PromptShell } from './prompt-shell.ts';
 import { loadHistory, recordCommand, typedAliases } from './shell-profile.ts';
 

@@ -6,11 +6,12 @@ import { currentSandbox } from '../../../cluster/storage/index.ts';
 import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
 import { scriptMode } from '../../../files/mode.ts';
+import { collect } from '../../../kubectl/collect.ts';
 import type { LessonFile } from '../../../lessons/format/format.ts';
 import { hostIn } from '../../../lessons/sandboxes/stored.ts';
 import type { ShellIo } from '../../../shell/command.ts';
 import type { Features } from '../../state/features.ts';
-import { collect, type KubectlModule } from '../../state/kubectl.ts';
+import type { KubectlModule } from '../../state/kubectl.ts';
 import type { RunHost } from './catalog.ts';
 
 /** Runs the commands of action scripts, in the directory that `directoryFor` returns. */

@@ -6,12 +6,12 @@ import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cl
 import type { RecipeSteps } from '../../../cluster/sandbox/sandbox-recipe.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { memoryFiles } from '../../../files/memory-files.ts';
+import { collect } from '../../../kubectl/collect.ts';
 import * as kubectlModule from '../../../kubectl/index.ts';
 import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
 import { isYours } from '../../../trace/event.ts';
 import { History } from '../../../trace/history.ts';
 import { markOf } from '../../rewind/marks.ts';
-import { collect } from '../../state/kubectl.ts';
 import { contentsOf } from '../contents.ts';
 import { assembleCopy } from '../copy.ts';
 import { latestReleases } from '../helm-releases.ts';

@@ -3,8 +3,8 @@
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubectlFiles } from '../kubectl/io.ts';
-import { expandHome } from './flags.ts';
+import type { KubectlFiles } from '../../kubectl/io.ts';
+import { expandHome } from './expand-home.ts';
 
 const absentCodes = ['ENOENT', 'ENOTDIR'];
 

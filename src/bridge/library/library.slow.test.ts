@@ -1,0 +1,206 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { parse } from 'yaml';
+import type { ClusterOptions, TestCluster } from '../../../types/cluster.d.ts';
+import { fetchWithCa } from '../outbound/tls-client.ts';
+import { startCluster } from './index.ts';
+
+vi.setConfig({ testTimeout: 60_000 });
+afterEach(() => void vi.useRealTimers());
+
+const minute = 60_000;
+const hour = 60 * minute;
+
+async function start(options: ClusterOptions) {
+  const cluster = await startCluster(options);
+  onTestFinished(cluster.stop);
+  return cluster;
+}
+
+async function lines({ kubectl }: Pick<TestCluster, 'kubectl'>, line: string): Promise<string[]> {
+  const { stdout, stderr, exitCode } = await kubectl(line);
+  expect(exitCode, stderr).toBe(0);
+  return stdout.split('\n').filter(Boolean);
+}
+
+const column = (cluster: TestCluster, resource: string, path: string) =>
+  lines(cluster, `get ${resource} --no-headers -o custom-columns=X:${path}`);
+
+const widgets = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Widget, plural: widgets}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+`;
+
+describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
+  test('a Deployment is running once the cluster has settled', async () => {
+    const cluster = await start({ time });
+    await lines(cluster, 'create deployment web --image=nginx --replicas=3');
+    await cluster.settled();
+    expect(await column(cluster, 'pods', '.status.phase')).toEqual(['Running', 'Running', 'Running']);
+    const response = await cluster.fetch('/api/v1/nodes');
+    expect(response).toBeInstanceOf(Response);
+    expect((await response.json()).items).toHaveLength(2);
+  });
+
+  test('manifests load in any order, and the garbage collector knows a new kind at once', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'drydock-manifests-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'crd.yaml'), widgets);
+    const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w', namespace: 'shop' } };
+    const namespace = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}';
+    const cluster = await start({ time, manifests: [widget, folder, namespace] });
+    const began = cluster.clock.now();
+    const [uid] = await column(cluster, 'widgets -n shop', '.metadata.uid');
+    const ownerReferences = [{ apiVersion: widget.apiVersion, kind: widget.kind, name: 'w', uid }];
+    const body = JSON.stringify({ metadata: { name: 'owned', ownerReferences } });
+    const configMaps = '/api/v1/namespaces/shop/configmaps';
+    expect((await cluster.fetch(configMaps, { method: 'POST', body })).status).toBe(201);
+    await lines(cluster, 'delete widget w -n shop');
+    await cluster.settled();
+    expect((await cluster.fetch(`${configMaps}/owned`)).status).toBe(404);
+    expect(cluster.clock.now() - began).toBeLessThan(20_000);
+  });
+
+  test('a controller can be switched off while the others run', async () => {
+    const cluster = await start({ time, controllers: ['*', '-replicaset-controller'] });
+    await lines(cluster, 'create deployment web --image=nginx');
+    await cluster.settled();
+    expect(await lines(cluster, 'get replicasets,pods -o name')).toEqual([expect.stringMatching(/^replicaset/)]);
+  });
+
+  test('an added user has only the rights of its groups and bindings', async () => {
+    const cluster = await start({ time, nodes: 0 });
+    const jane = cluster.addUser('jane', []);
+    expect((await jane.kubectl('get pods')).stderr).toContain('User "jane" cannot list resource "pods"');
+    await lines(cluster, 'create clusterrolebinding jane --clusterrole=view --user=jane');
+    await cluster.settled();
+    expect((await jane.fetch('/api/v1/pods')).status).toBe(200);
+  });
+
+  test('etcd keeps its data when it is killed', async () => {
+    const cluster = await start({ time, nodes: 0 });
+    await lines(cluster, 'create configmap before');
+    cluster.faults.kill('etcd-1');
+    expect((await cluster.kubectl('create configmap during')).exitCode).toBe(1);
+    cluster.faults.start('etcd-1');
+    await lines(cluster, 'create configmap after');
+    await cluster.settled();
+    expect(await column(cluster, 'configmaps', '.metadata.name')).toEqual(['after', 'before', 'kube-root-ca.crt']);
+  });
+
+  test('a bad manifest is refused with its cause', async () => {
+    await expect(startCluster({ time, manifests: ['missing.yaml'] })).rejects.toThrow('"missing.yaml" does not exist');
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'empty' }, spec: {} };
+    await expect(startCluster({ time, manifests: [pod] })).rejects.toThrow('spec.containers: Required value');
+  });
+
+  test('calls fail after stop, which can be repeated', async () => {
+    const cluster = await start({ time, nodes: 0 });
+    await cluster.stop();
+    for (const call of [cluster.fetch('/api'), cluster.kubectl('get pods'), cluster.settled()])
+      await expect(call).rejects.toThrow('the cluster has been stopped');
+  });
+});
+
+test('the kubeconfig reaches the cluster over HTTPS, until it stops', async () => {
+  const cluster = await start({ nodes: [{ name: 'big', labels: { disk: 'ssd' }, capacity: { cpu: 64 } }] });
+  const { kubeconfig } = cluster;
+  const { clusters, users } = parse(readFileSync(kubeconfig, 'utf8'));
+  const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
+  const headers = { authorization: `Bearer ${users[0].user.token}` };
+  const node = await (await fetchWithCa(`${server}/api/v1/nodes/big`, { headers }, atob(ca))).json();
+  expect(server).toBe(cluster.url);
+  expect([node.metadata.labels.disk, node.status.capacity.cpu]).toEqual(['ssd', '64']);
+  await cluster.stop();
+  expect(existsSync(kubeconfig)).toBe(false);
+});
+
+test('a seed gives the same names in both kinds of time', async () => {
+  const names = async (time: 'real' | 'virtual') => {
+    const cluster = await start({ time, seed: 7 });
+    await lines(cluster, 'create deployment web --image=nginx --replicas=2');
+    await cluster.settled();
+    return lines(cluster, 'get pods -o name');
+  };
+  expect(await names('real')).toEqual(await names('virtual'));
+});
+
+describe.each(['real', 'fake'])('virtual time under %s timers', (timers) => {
+  const startVirtual = () => {
+    if (timers === 'fake') vi.useFakeTimers();
+    return start({ time: 'virtual' });
+  };
+
+  test('runs a nightly CronJob', async () => {
+    const cluster = await startVirtual();
+    await lines(cluster, 'create cronjob backup --image=busybox --schedule="0 3 * * *" -- true');
+    await cluster.clock.fastForward(48 * hour);
+    const completions = await column(cluster, 'jobs', '.status.completionTime');
+    expect(completions.map((time) => time.slice(0, 16))).toEqual(['2026-01-01T03:00', '2026-01-02T03:00']);
+  });
+
+  test("evicts a lost node's pods after five minutes", async () => {
+    const cluster = await startVirtual();
+    await lines(cluster, 'create deployment web --image=nginx');
+    await cluster.settled();
+    const [node] = await column(cluster, 'pods', '.spec.nodeName');
+    cluster.faults.kill(node!);
+    await cluster.clock.fastForward(5 * minute);
+    expect(await column(cluster, 'pods', '.spec.nodeName')).toEqual([node]);
+    await cluster.clock.fastForward(minute);
+    expect((await column(cluster, 'pods', '.spec.nodeName')).toSorted()).toEqual(['node-1', 'node-2']);
+  });
+});
+
+describe('virtual time', () => {
+  test("serves a controller that takes the cluster's fetch and clock", async () => {
+    const cluster = await start({ time: 'virtual', nodes: 0, startTime: new Date('2030-05-01T00:00:00Z') });
+    const configMaps = '/api/v1/namespaces/default/configmaps';
+    const expire = async (name: string) => {
+      await cluster.clock.sleep(hour);
+      await cluster.fetch(`${configMaps}/${name}`, { method: 'DELETE' });
+    };
+    const watch = await cluster.fetch(`${configMaps}?watch=1&fieldSelector=metadata.name=temporary`);
+    const reading = watch.body!.getReader().read();
+    void reading.then(({ value }) => expire(JSON.parse(new TextDecoder().decode(value)).object.metadata.name));
+    await lines(cluster, 'create configmap temporary');
+    await cluster.clock.fastForward(hour - 1000);
+    expect((await cluster.fetch(`${configMaps}/temporary`)).status).toBe(200);
+    await cluster.clock.fastForward(2000);
+    expect((await cluster.fetch(`${configMaps}/temporary`)).status).toBe(404);
+    expect(new Date(cluster.clock.now()).toISOString()).toMatch(/^2030-05-01T01:00/);
+  });
+
+  test('stands still between calls', async () => {
+    const { clock } = await start({ time: 'virtual' });
+    const before = clock.now();
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect(clock.now()).toBe(before);
+  });
+
+  test('names what keeps the cluster from settling', async () => {
+    const cluster = await start({ time: 'virtual', nodes: 0 });
+    await lines(cluster, 'create configmap busy');
+    const headers = { 'content-type': 'application/merge-patch+json' };
+    const write = () => {
+      const body = JSON.stringify({ data: { at: String(cluster.clock.now()) } });
+      cluster.fetch('/api/v1/namespaces/default/configmaps/busy', { method: 'PATCH', headers, body }).catch(() => {});
+      cluster.clock.after(1000, write);
+    };
+    write();
+    await expect(cluster.settled({ timeout: minute })).rejects.toThrow('last writes were to ConfigMap default/busy');
+  });
+
+  test('has no kubeconfig, and says why', async () => {
+    const cluster = await start({ time: 'virtual', nodes: 0 });
+    expect(() => cluster.kubeconfig).toThrow('a cluster in virtual time has no socket');
+  });
+});

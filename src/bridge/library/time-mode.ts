@@ -1,0 +1,20 @@
+// What differs between a cluster in real time and one in virtual time.
+
+import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import type { Clock } from '../../env/clock.ts';
+import type { KubectlIo } from '../../kubectl/io.ts';
+
+export interface TimeMode {
+  cluster: InProcessCluster;
+  /** Cluster time, which stands still during a pause. */
+  clock: Clock;
+  /** Its timers run during a pause too. */
+  kubectlClock: KubectlIo['clock'];
+  /** Set if the cluster serves HTTPS. */
+  served?: { url: string; caBundle: string };
+  /** Lets time pass for as long as `work` takes. The signal aborts if the wait is given up. */
+  during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  fastForward(milliseconds: number): Promise<void>;
+  /** Resolves with whether the cluster became idle within `timeout`. */
+  settle(horizon: number, timeout: number): Promise<boolean>;
+}

@@ -1,0 +1,54 @@
+// The library's cluster in virtual time. It has no socket and no certificate authority, whose keys no seed could repeat.
+
+import { startApiServer } from '../../apiserver/index.ts';
+import { assembleCluster } from '../../cluster/assembly/assemble.ts';
+import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
+import { simulatedHost } from '../../cluster/in-process/simulated-host.ts';
+import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
+import { controllerManagerProcess } from '../../cluster/processes/kube-controller-manager.ts';
+import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
+import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
+import type { ServeOptions } from '../headless/options.ts';
+import { headlessConfig, headlessPlan } from '../headless/plan.ts';
+import { Driver } from './driver.ts';
+import type { TimeMode } from './time-mode.ts';
+
+export async function startInVirtualTime(
+  options: ServeOptions,
+  stopped: AbortSignal,
+  startTime: number | undefined,
+): Promise<TimeMode> {
+  const { seed = 1, leaderElect, enabledControllers = ['*'], authenticate } = options;
+  const config = headlessConfig(options);
+  const cluster = assembleCluster({
+    config,
+    host: simulatedHost({ seed, network: 'calls' }),
+    store: new MemoryStore(),
+    components: {
+      'kube-apiserver': apiServerProcess((env, server) => startApiServer(env, { ...server, authenticate })),
+      'kube-controller-manager': controllerManagerProcess({ leaderElect, controllers: enabledControllers }),
+      'kube-scheduler': schedulerProcess({ leaderElect }),
+    },
+    nodes: nodeProcess(async (env, plan, node) => ({ ...hollowMachine(env, plan, node), proxy: false })),
+    state: { time: startTime },
+    seed,
+    plan: headlessPlan(options, config),
+  });
+  const { simulation } = cluster.host;
+  const driver = new Driver(simulation, stopped);
+  await driver.during(() =>
+    cluster.launch('etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'node'),
+  );
+  return {
+    cluster,
+    clock: simulation.clock,
+    kubectlClock: {
+      now: () => simulation.clock.now(),
+      after: (milliseconds, callback) => simulation.after(milliseconds, callback),
+      timerNow: () => simulation.now(),
+    },
+    during: (work) => driver.during(work),
+    fastForward: (milliseconds) => driver.inTurn(() => simulation.fastForward(milliseconds)),
+    settle: (horizon, limit) => driver.inTurn(() => simulation.runUntilIdle({ horizon, limit })),
+  };
+}
