@@ -31,16 +31,16 @@ function unavailable(name: string, error: unknown): Found {
 
 /**
  * The path of a package's program, installed on first use, or the reason that it is unavailable.
- * A name that ends in `.exe` selects the package for Windows.
+ * A name that ends in `.exe` selects the package for Windows. `libraries` are further packages, as NAME=VERSION.
  */
-export function condaProgram(name: string, packageName: string, version: string): Found {
+export function condaProgram(name: string, packageName: string, version: string, ...libraries: string[]): Found {
   const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
-  const folder = join(cache, 'drydock', `${name}-${version}`);
+  const folder = join(cache, 'drydock', [`${name}-${version}`, ...libraries].join('-').replaceAll('=', '-'));
   const forWindows = name.endsWith('.exe');
   const path = join(folder, forWindows ? '' : 'bin', name);
   try {
     if (!existsSync(path))
-      make(folder, path, `${packageName}=${version}`, ...(forWindows ? ['--platform=win-64'] : []));
+      make(folder, path, `${packageName}=${version}`, ...libraries, ...(forWindows ? ['--platform=win-64'] : []));
     return { path };
   } catch (error) {
     return unavailable(name, error);
