@@ -1,5 +1,5 @@
-// What `npm pack` and an installation from git put into the package: the page with the Linux node image (dist/), and the `drydock` command (cli/), so that whoever
-// installs it gets no other package.
+// What `npm pack` and an installation from git put into the package: the page with the Linux node image (dist/), and the `drydock` command and library (cli/),
+// so that whoever installs it gets no other package.
 //
 // npm runs this as `prepare`, also after every `npm install` in a checkout; only when it makes a package does it say so in npm_package_resolved.
 

@@ -1,5 +1,7 @@
 // The stable API of `drydock/cluster`, as described in docs/reference/library.md.
 
+/// <reference lib="esnext.disposable" />
+
 import type { Clock, Cluster, CommandResult, Faults } from './drydock.d.ts';
 
 /** Starts a cluster in this process. Resolves when it can run pods, and its add-ons and manifests are in place. */

@@ -1,10 +1,10 @@
-// Bundles the `drydock` command for the packages, which have no dependencies.
+// Bundles the `drydock` command and the library `drydock/cluster` for the packages, which have no dependencies.
 
 import { join } from 'node:path';
 import { copyQuickJs } from './bundle.mjs';
 import { root } from './run.mjs';
 
-/** Builds the command, with the licences of what is in it. `headless` leaves out whatever needs the page. */
+/** Builds both, with the licences of what is in them. `headless` leaves out whatever needs the page. */
 export async function buildCommand(outDir = join(root, 'cli'), { headless = false } = {}) {
   const { build, defaultServerConditions } = await import('vite');
   const esbuild = await import('esbuild');
@@ -18,13 +18,14 @@ export async function buildCommand(outDir = join(root, 'cli'), { headless = fals
     plugins: [notices().write],
     ssr: { noExternal: true, resolve: { conditions: [condition, ...defaultServerConditions] } },
     build: {
-      ssr: 'src/cli/main.ts',
+      ssr: true,
       outDir,
       emptyOutDir: true,
       target: 'node26',
       rolldownOptions: {
+        input: { drydock: 'src/cli/main.ts', cluster: 'src/bridge/library/index.ts' },
         output: {
-          entryFileNames: 'drydock.mjs',
+          entryFileNames: '[name].mjs',
           chunkFileNames: '[name]-[hash].mjs',
           // Line breaks stay, because Node.js prints the source line of an uncaught error.
           minify: { compress: true, mangle: true, codegen: { removeWhitespace: false } },

@@ -3,14 +3,17 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { needsPosix } from '../lib/testing/posix.ts';
+
+// The first test may have to bundle the command.
+vi.setConfig({ testTimeout: 180_000 });
 
 /** `leftovers` are the temporary files that remain after the exit. */
 function serve(args: string[], env: NodeJS.ProcessEnv = {}) {
   const temporary = mkdtempSync(join(tmpdir(), 'drydock-command-'));
   const child = spawn(process.execPath, [resolve('scripts/drydock.mjs'), 'serve', ...args], {
-    env: { ...process.env, TMPDIR: temporary, TEMP: temporary, ...env },
+    env: { ...process.env, TMPDIR: temporary, TEMP: temporary, NODE_DISABLE_COMPILE_CACHE: '1', ...env },
   });
   onTestFinished(() => {
     child.kill('SIGKILL');

@@ -28,6 +28,8 @@ beforeAll(async () => {
   // The project's own dist/ must not pass for Drydock's page.
   writeFiles(project, { 'package.json': '{"type": "module"}', 'dist/index.html': '' });
   await npmInstall(project, '--offline', '--prefix', project, tarball);
+  for (const name of ['vitest', '@kubernetes', '@types'])
+    symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name), 'junction');
   return () => rmSync(project, { recursive: true });
 }, timeout);
 
@@ -41,6 +43,8 @@ function run(program: string, ...args: string[]) {
 }
 const node = (...args: string[]) => run(process.execPath, ...args);
 const drydock = (...args: string[]) => node(installed('cli', 'drydock.mjs'), ...args);
+
+const tsc = (...args: string[]) => node(bin('tsc'), '--strict', '--noEmit', '--module', 'nodenext', ...args);
 
 /** The code blocks of a page of the manual that are in one language. */
 const codeBlocks = (page: string, language: string): string[] =>
@@ -70,7 +74,7 @@ test.each([[[]], [['up']], [['class']], [['check', '.']], [['export', 'site']]])
 test('serve runs a command, here after starting an add-on', async () => {
   const script = "console.log(fs.readFileSync(process.env.KUBECONFIG, 'utf8')); process.exit(3)";
   const result = await drydock('serve', '--addons=gateway-api', '--', process.execPath, '--eval', script);
-  expect(result).toMatchObject({ code: 3, stdout: expect.stringMatching(/^apiVersion: v1\nkind: Config/) });
+  expect(result).toMatchObject({ code: 3, stdout: expect.stringMatching(/^apiVersion: v1\n.*server: https:/s) });
 });
 
 test('whatif finds that one replica goes down', async () => {
@@ -102,6 +106,35 @@ needsPosix('symlinks').test("the manual's Gradescope autograder grades a submiss
 test("the manual's reference to the types of window.drydock compiles", async () => {
   const example = codeBlocks('reference/console.md', 'ts').find((code) => code.startsWith('/// <reference'));
   writeFiles(project, { 'page.ts': `${example}\nexport type { Cluster } from 'drydock';` });
-  const result = await node(bin('tsc'), '--strict', '--noEmit', '--module', 'nodenext', 'page.ts');
-  expect(result).toMatchObject({ code: 0, stdout: '' });
+  expect(await tsc('page.ts')).toMatchObject({ code: 0, stdout: '' });
+});
+
+const consumer = `
+import { type ServedCluster, startCluster } from 'drydock/cluster';
+
+const served: ServedCluster = await startCluster({ nodes: 1, addons: ['gateway-api'] });
+const virtual = await startCluster({ time: 'virtual' });
+// An open watch and a pending timer must not keep the process alive.
+await served.fetch('/api/v1/pods?watch=true');
+served.clock.after(3_600_000, () => {});
+for (const cluster of [served, virtual]) {
+  await cluster.kubectl('create deployment web --image=nginx');
+  await cluster.settled();
+  console.log((await cluster.kubectl('get deployment web -o jsonpath={.status.readyReplicas}')).stdout);
+  await cluster.stop();
+}
+// @ts-expect-error: virtual time has no socket
+export const url = () => virtual.url;
+`;
+
+test('a program that imports the library compiles, and exits by itself after stop()', async () => {
+  writeFiles(project, { 'consumer.ts': consumer });
+  expect(await tsc('--target', 'es2022', 'consumer.ts')).toMatchObject({ code: 0, stdout: '' });
+  expect(await tsc('--lib', 'es2022', '--types', 'node', 'consumer.ts')).toMatchObject({ code: 0, stdout: '' });
+  expect(await node('consumer.ts')).toEqual({ code: 0, stdout: '1\n1\n', stderr: '' });
+});
+
+test('CommonJS can require the library', async () => {
+  const result = await node('--input-type=commonjs', '--print', "typeof require('drydock/cluster').startCluster");
+  expect(result).toEqual({ code: 0, stdout: 'function\n', stderr: '' });
 });
