@@ -2,7 +2,7 @@
 // kubernetes Service (pkg/controlplane, rbac bootstrappolicy, scheduling bootstrap).
 
 import { writeLists } from '../api/serializer/decode.ts';
-import { ignoreAlreadyExists } from '../api/status.ts';
+import { ignoreAlreadyExists, isInvalid } from '../api/status.ts';
 import { rfc3339 } from '../env/clock.ts';
 import { BufferedRequest } from '../lib/http/buffered-http.ts';
 import { group as apiRegistration, builtInApiServices } from './apiregistration/objects.ts';
@@ -164,7 +164,10 @@ async function createMissing(core: Dependencies): Promise<void> {
     ...(minimal ? [] : builtInApiServices()).map((object) => ensure(core, apiRegistration, 'apiservices', object)),
   ]);
   await ownRange(core);
-  await ownService(core);
+  // Its cluster IP is allocated if another API server is creating it just now. service-range-keeper.ts tries again.
+  await ownService(core).catch((error) => {
+    if (!isInvalid(error)) throw error;
+  });
 }
 
 const priorityClasses = [
