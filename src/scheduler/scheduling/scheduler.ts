@@ -65,12 +65,16 @@ export async function runScheduler(parts: SchedulerParts, signal: AbortSignal): 
       await sleep(clock, 0, signal).catch(() => {});
       sliceEnd = monotonic(clock) + Math.min(Math.max(monotonic(clock) - yieldedAt, minTimeSlice), maxTimeSlice);
     }
+    const poppedAt = monotonic(clock);
     let queued: QueuedPod;
     try {
       queued = await parts.queue.pop(signal);
     } catch {
       return;
     }
+    // Waiting for a pod has yielded already. Yielding again would block a paused cluster after its first pod.
+    const now = monotonic(clock);
+    if (now - poppedAt > minTimeSlice) sliceEnd = now + minTimeSlice;
     try {
       await scheduleOne(parts, queued);
     } catch (error) {
