@@ -73,7 +73,7 @@ export interface NodePool {
   whyNot: (change: 'add' | 'remove') => string | undefined;
 }
 
-/** `kill`, `start`, `cut` and `heal` take the name of a process or a rack. */
+/** `kill`, `start`, `cut` and `heal` take the name of a process or a rack. Invalid input throws. */
 export interface Faults {
   /** Cuts the power. */
   kill: (name: string) => void;
@@ -82,8 +82,13 @@ export interface Faults {
   /** Partitions two processes. '*' means all others. */
   cut: (a: string, b: string) => void;
   heal: (a: string, b: string) => void;
-  /** Replaces a running process's faults; `{}` clears them. Set if this tab runs the cluster. */
-  setTrouble?: (process: string, faults: ProcessFaults) => void;
+  /** Replaces a running process's faults; `{}` clears them. */
+  setTrouble: (process: string, faults: ProcessFaults) => void;
+  /**
+   * Replaces the faults of a user's API requests; `[]` clears them. The first matching rule applies. Resolves when the
+   * rules are in effect, and rejects if one is invalid.
+   */
+  setRequests: (user: string, rules: readonly RequestRule[]) => Promise<void>;
   /** Replaces the faults of the router between racks; `{}` clears them. */
   setRouter: (faults: RouterFaults) => void;
   readonly router: RouterFaults;
@@ -98,6 +103,25 @@ export interface ProcessFaults {
   /** How far the process's clock is ahead, in ms. */
   skew?: number;
   diskFull?: boolean;
+}
+
+/** A fault, and the requests that it affects. */
+export type RequestRule =
+  /** The request fails without effect. `code` defaults to 500, and `verbs` to all. */
+  | ({ fault: 'error'; code?: 401 | 403 | 404 | 410 | 429 | 500 | 503 | 504 } & RequestSelector)
+  /** The request takes effect, and its connection is dropped. `verbs` defaults to all writes. */
+  | ({ fault: 'lostResponse' } & RequestSelector)
+  /** The write fails with 409 Conflict, without effect. `verbs` defaults to update and patch. */
+  | ({ fault: 'conflict' } & RequestSelector)
+  /** Open and new watches hold their events, and deliver them in order once the rule is cleared. */
+  | ({ fault: 'stalledWatch' } & Pick<RequestSelector, 'resource'>);
+
+export interface RequestSelector {
+  verbs?: readonly ('get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection')[];
+  /** As in RBAC, "pods" does not include "pods/status". It may have a group: "deployments.apps/scale". */
+  resource?: string;
+  /** The rule ends after this many requests. */
+  times?: number;
 }
 
 export interface RouterFaults {

@@ -1,6 +1,7 @@
 // The interface to a running cluster, used by the UI, lessons and tests. assembly/assemble.ts implements
 // it for a cluster that runs its own processes.
 
+import type { RequestRule } from '../apiserver/faults/rule-policy.ts';
 import type { Json } from '../env/env.ts';
 import type { ProcessFaults } from '../env/process-faults.ts';
 import type { Damage } from '../etcd/server/damage.ts';
@@ -74,6 +75,7 @@ export interface Cut {
   b: string;
 }
 
+/** An unknown process, fault or field throws. */
 export interface Faults {
   /** Ends a process at once, as a power cut would. A rack's name stands for all its nodes. */
   kill(process: string): void;
@@ -83,10 +85,12 @@ export interface Faults {
   cut(a: string, b: string): void;
   heal(a: string, b: string): void;
   readonly cuts: readonly Cut[];
-  /** Replaces a process's injected faults; `{}` clears them. Missing if the host does not support it. */
-  setTrouble?(process: string, processFaults: ProcessFaults): void;
-  /** The injected faults, by process. */
+  /** Replaces a process's injected faults; `{}` clears them. */
+  setTrouble(process: string, processFaults: ProcessFaults): void;
+  /** The injected faults, by process. Missing if the processes run elsewhere. */
   readonly troubles?: ReadonlyMap<string, ProcessFaults>;
+  /** Replaces the faults of a user's API requests; `[]` clears them. Resolves when they are in effect. */
+  setRequests(user: string, rules: readonly RequestRule[]): Promise<void>;
   /**
    * Replaces the faults of the router between racks; `{}` clears them. Throws if they are invalid or there is no
    * router.

@@ -135,7 +135,7 @@ type EtcdIntent =
   | { type: 'sendRaftMessage'; messageType: string; to: string }
   | { type: 'raftMessageFate'; messageType: string; fate: 'dropped' | 'delivered' };
 
-/** What happened to a process. */
+/** What happened to a process, to the router, or to a user's requests. */
 export type ProcessIntent =
   | { type: 'starting' | 'running' | 'killed' | 'absent' | 'healed' | 'frozen' | 'diskFull' | 'dataReplaced' }
   | { type: 'failed'; message: string }
@@ -143,4 +143,12 @@ export type ProcessIntent =
   | { type: 'latency'; ms: number }
   | { type: 'loss'; percent: number }
   | { type: 'skew'; seconds: number }
-  | { type: 'routerFaults'; blockedUdpPorts?: number[]; mtu?: number };
+  | { type: 'routerFaults'; blockedUdpPorts?: number[]; mtu?: number }
+  | {
+      type: 'requestFault';
+      fault: 'error' | 'lostResponse' | 'conflict' | 'stalledWatch';
+      code?: number;
+      verbs?: readonly string[];
+      resource?: string;
+      times?: number;
+    };

@@ -134,10 +134,23 @@ function describeIntent(intent: Intent, subject: ObjectReference = noSubject): s
       return 'has a different data directory';
     case 'routerFaults':
       return describeRouterFaults(intent).join(' and ');
+    case 'requestFault': {
+      const { fault, verbs, resource, times } = intent;
+      const request = `${verbs?.join('/') ?? 'API'} request`;
+      const requests = times ? pluralize(times, request) : `${request}s`;
+      return `gets ${requestFaults[fault]} for ${requests}${suffix(' on ', resource)}`;
+    }
     default:
       return phraseOf(intent, subject).join(' ');
   }
 }
+
+const requestFaults = {
+  error: 'an error',
+  lostResponse: 'no response',
+  conflict: 'a conflict',
+  stalledWatch: 'no events',
+};
 
 const deleteReasons: Readonly<Record<DeleteReason, string>> = {
   DeviceTainted: 'one of its devices is tainted',

@@ -19,6 +19,7 @@ const changes: Readonly<Partial<Record<Intent['type'], ProcessChange>>> = {
   diskFull: 'impaired',
   dataReplaced: 'impaired',
   routerFaults: 'impaired',
+  requestFault: 'impaired',
   healed: 'recovers',
   reconnected: 'recovers',
 } satisfies Record<ProcessIntent['type'], ProcessChange>;

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { API } from 'typescript/sync';
 import { expect, expectTypeOf, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
+import type { RequestRule } from '../../src/apiserver/faults/rule-policy.ts';
 import type { Cluster, Faults, NodePool, OpenOptions } from '../../src/cluster/cluster.ts';
 import type { ProcessFaults } from '../../src/env/process-faults.ts';
 import type { TraceEvent } from '../../src/trace/event.ts';
@@ -25,6 +26,8 @@ test('optional members, whose absence assignability allows, are implemented', ()
   expectTypeOf<keyof api.Cluster>().toExtend<keyof Cluster>();
   expectTypeOf<keyof api.Faults>().toExtend<keyof Faults>();
   expectTypeOf<keyof api.ProcessFaults>().toExtend<keyof ProcessFaults>();
+  expectTypeOf<api.RequestRule['fault']>().toEqualTypeOf<RequestRule['fault']>();
+  expectTypeOf<keyof api.RequestSelector>().toExtend<keyof RequestRule>();
   expectTypeOf<keyof api.RouterFaults>().toExtend<keyof Faults['router']>();
   expectTypeOf<keyof api.OpenOptions>().toExtend<keyof OpenOptions>();
   expectTypeOf<keyof api.TraceFilter>().toExtend<keyof TraceFilter>();

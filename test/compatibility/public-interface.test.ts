@@ -58,7 +58,7 @@ test('subcommands and flags', () => {
 /** Paths from `drydock`. The table of the cluster's members writes siblings as "`faults.kill()`, `.start()`". */
 function documentedMembers(): string[] {
   const page = read('docs/reference/console.md');
-  const direct = codeIn(page).flatMap((code) => code.match(/(?<=(?<![\w/])drydock\.)[\w.]*\w/g) ?? []);
+  const direct = codeIn(page).flatMap((code) => code.match(/(?<=(?<![\w/])drydock\.)(?!dev\/)[\w.]*\w/g) ?? []);
   const [, clusterSection = ''] = page.split('| Member |');
   const ofCluster = firstColumnIn(clusterSection).flatMap((cell) => {
     const [first = '', ...others] = codeIn(cell).map((code) => code.replace(/\(.*/, ''));

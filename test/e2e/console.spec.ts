@@ -1,4 +1,4 @@
-// The version of window.drydock, and the diagnostics that Help copies.
+// The version and the request faults of window.drydock, and the diagnostics that Help copies.
 
 import { expect } from '@playwright/test';
 import manifest from '../../package.json' with { type: 'json' };
@@ -7,6 +7,41 @@ import { test } from './fixtures.ts';
 import { hollowNodes } from './options.ts';
 
 test.use(hollowNodes);
+
+test('request faults reach the API server in its worker, and survive its restart', async ({ page }) => {
+  await openPage(page, { readyNodes: 1 });
+  const outcomes = await page.evaluate(async () => {
+    const { drydock } = window;
+    const { faults } = await drydock.ready;
+    const configMaps = '/api/v1/namespaces/default/configmaps';
+    const create = () =>
+      drydock.fetch(configMaps, { method: 'POST', body: '{"metadata":{"name":"a"}}' }).then(
+        ({ status }) => status,
+        (error: Error) => error.name,
+      );
+    await faults.setRequests('kubernetes-admin', [
+      { fault: 'error', verbs: ['create'], resource: 'configmaps', times: 1 },
+      { fault: 'lostResponse', resource: 'configmaps', times: 1 },
+      { fault: 'conflict', resource: 'configmaps' },
+    ]);
+    await faults.setRequests('system:kube-scheduler', [{ fault: 'stalledWatch', resource: 'pods' }]);
+    await drydock.kubectl('run web --image=nginx');
+    await (await drydock.ready).clock.fastForward(2000);
+    const node = await drydock.kubectl('get pod web -o jsonpath={.spec.nodeName}');
+    await faults.setRequests('system:kube-scheduler', []);
+    return [await create(), await create(), await create(), node.stdout];
+  });
+  expect(outcomes).toEqual([500, 'TypeError', 409, '']);
+  const kubectl = (line: string) => page.evaluate((each) => window.drydock.kubectl(each), line);
+  await expect.poll(async () => (await kubectl('get pod web -o jsonpath={.spec.nodeName}')).stdout).toMatch(/^node-/);
+
+  await page.evaluate(async () => {
+    const { faults } = await window.drydock.ready;
+    faults.kill('kube-apiserver-1');
+    faults.start('kube-apiserver-1');
+  });
+  await expect.poll(async () => (await kubectl('label configmap a tier=web')).stderr).toContain('(Conflict)');
+});
 
 test('Help copies diagnostics, with the version and the faults', async ({ page, context }) => {
   await openPage(page, { readyNodes: 1 });

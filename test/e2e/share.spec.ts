@@ -85,7 +85,7 @@ test('a link reproduces a stuck rollout, with the same names and IP addresses', 
   await ok(sender, 'set image deployment/web nginx=nginx:does-not-exist');
   await waitFor(sender, 'get pods', (text) => /ErrImagePull|ImagePullBackOff/.test(text));
   await ok(sender, 'cordon node-1');
-  await sender.evaluate(() => window.drydock.cluster?.faults.setTrouble?.('etcd-3', { frozen: true }));
+  await sender.evaluate(() => window.drydock.cluster?.faults.setTrouble('etcd-3', { frozen: true }));
   const all =
     'get pods,services,nodes -o custom-columns=:.metadata.name,:.spec.clusterIP,:.spec.unschedulable,:.status.phase';
   const made = await ok(sender, all);

@@ -176,7 +176,7 @@ function injectFaults(cluster: SimulatedCluster, random: Random, note: (text: st
       }
     } else {
       const name = pick(random, names);
-      simulation.setFaults(name, { skew: randomInt(random, 4000) });
+      cluster.faults.setTrouble(name, { skew: randomInt(random, 4000) });
     }
     simulation.after(500 + randomInt(random, 5500), strike);
   };
@@ -185,7 +185,7 @@ function injectFaults(cluster: SimulatedCluster, random: Random, note: (text: st
     stopped = true;
     for (const { a, b } of [...cluster.faults.cuts]) cluster.faults.heal(a, b);
     for (const name of names) {
-      simulation.setFaults(name, {});
+      cluster.faults.setTrouble(name, {});
       if (dead.delete(name)) cluster.faults.start(name);
     }
     for (const { name, state } of cluster.processes()) if (state === 'failed') cluster.faults.start(name);

@@ -1,6 +1,6 @@
 // The shell on a simulated etcd without Kubernetes, whose revisions change only by the test's own writes.
 
-import type { Cluster } from '../../src/cluster/cluster.ts';
+import type { Cluster, Faults } from '../../src/cluster/cluster.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import { startCluster } from '../../src/etcd/testing/cluster.ts';
 import { openTerminal } from '../integration/support/terminal.ts';
@@ -10,7 +10,7 @@ export async function startEtcdTerminal(count: number) {
   const etcd = await startCluster({ count });
   const cluster: Partial<Cluster> = {
     config: defaultClusterConfig,
-    faults: { cuts: [], router: {}, setRouter() {}, kill() {}, start() {}, cut() {}, heal() {} },
+    faults: { cuts: [] } as Partial<Faults> as Faults,
     processes: () => etcd.names.map((name) => ({ name, role: 'etcd', state: 'running' })),
     fetchEtcd: (member, path, init) => etcd.env.network.fetch(`http://${member}:2379${path}`, init),
   };

@@ -50,7 +50,7 @@ test('a killed, partitioned or frozen node starts no pods until it is back', asy
   await createPod('first');
   await expect.poll(() => phase('first')).toBe('Running');
   const cases: [string, () => void, () => void][] = [
-    ['frozen', () => faults.setTrouble?.('node-1', { frozen: true }), () => faults.setTrouble?.('node-1', {})],
+    ['frozen', () => faults.setTrouble('node-1', { frozen: true }), () => faults.setTrouble('node-1', {})],
     ['cut', () => faults.cut('node-1', '*'), () => faults.heal('node-1', '*')],
     ['killed', () => faults.kill('node-1'), () => faults.start('node-1')],
   ];
@@ -97,21 +97,35 @@ test('acknowledged writes survive killing etcd and the API server', async () => 
 test('faults apply between clients, the API server and etcd', async () => {
   const { faults, create, status } = await start({ controllers: false, etcdMembers: 1, dataDir: temporaryDirectory() });
   for (const name of ['etcd-1', 'kube-apiserver-1']) {
-    faults.setTrouble?.(name, { frozen: true });
+    faults.setTrouble(name, { frozen: true });
     const created = create(configMaps, name);
     expect(await isPending(created)).toBe(true);
-    faults.setTrouble?.(name, {});
+    faults.setTrouble(name, {});
     expect(await created).toBe(201);
   }
   faults.cut('kube-apiserver-1', 'etcd-1');
   expect(await create(configMaps, 'cut')).toBeGreaterThanOrEqual(500);
   faults.heal('kube-apiserver-1', 'etcd-1');
   expect(await create(configMaps, 'cut')).toBe(201);
-  faults.setTrouble?.('etcd-1', { diskFull: true });
+  faults.setTrouble('etcd-1', { diskFull: true });
   expect(await create(configMaps, 'full')).toBeGreaterThanOrEqual(500);
   expect(await status(`${configMaps}/cut`)).toBe(200);
   faults.setTrouble?.('etcd-1', {});
   await expect.poll(() => create(configMaps, 'space'), { timeout: 10_000 }).toBe(201);
+});
+
+test('request faults apply over HTTPS, also while the API server has a fault of its own', async () => {
+  const { faults, create, status } = await start({ controllers: false });
+  for (const delay of [0, 1]) {
+    faults.setTrouble('kube-apiserver-1', delay ? { delay } : {});
+    await faults.setRequests('kubernetes-admin', [
+      { fault: 'error', code: 503, resource: 'configmaps', times: 1 },
+      { fault: 'lostResponse', resource: 'configmaps', times: 1 },
+    ]);
+    expect(await create(configMaps, `after-${delay}`)).toBe(503);
+    await expect(create(configMaps, `after-${delay}`)).rejects.toThrow('EOF');
+    expect(await status(`${configMaps}/after-${delay}`)).toBe(200);
+  }
 });
 
 test('the conductor stops before a binding, and the trace explains it', async () => {

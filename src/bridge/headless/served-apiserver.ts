@@ -11,6 +11,7 @@ import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
 import { toFetchArguments } from '../../lib/http/http-link.ts';
 import { failure } from '../gateway/cluster-stream.ts';
 import { openHttpsGateway } from '../gateway/https-gateway.ts';
@@ -83,7 +84,8 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
 
 async function overNetwork({ host }: InProcessCluster, request: Request): Promise<Response> {
   const { url, init } = await toFetchArguments(request);
-  return host.outside
-    .fetch(url, { ...init, headers: [...request.headers] })
-    .catch((error) => failure(503, 'ServiceUnavailable', messageOf(error)));
+  return host.outside.fetch(url, { ...init, headers: [...request.headers] }).catch((error) => {
+    if (error instanceof ResponseLostError) throw error;
+    return failure(503, 'ServiceUnavailable', messageOf(error));
+  });
 }

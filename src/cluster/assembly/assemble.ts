@@ -122,6 +122,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
     seed,
     connectEtcd: store.open && ((...args) => connectEtcd!(...args)),
     faultsOf: (name) => faults.troubles.get(name) ?? {},
+    prepare: (status) => injected.prepare(status),
     onStatus: (status) => injected.follow(status),
     record,
   });

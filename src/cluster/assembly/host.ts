@@ -14,6 +14,7 @@ import type { ClusterClock } from '../cluster.ts';
 import type { MachineKind, ProcessRole } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import type { DockerFaults, ProcessHost, Progress } from '../processes/process.ts';
+import type { SetRequestRules } from '../processes/request-faults.ts';
 
 export interface Host<Program> {
   readonly clock: ClusterClock & { setPaused(paused: boolean): void };
@@ -63,6 +64,8 @@ export interface HostedProcess {
   debugRaft(request: RaftRequest): Promise<RaftStatus | undefined>;
   setUnderlay(underlay: Underlay): void;
   setDockerFaults(faults: DockerFaults): void;
+  /** For an API server, which has them from its first request if this precedes `start`. */
+  setRequestRules: SetRequestRules;
   /** Kills a Docker node's containers. `kill` is called before this resolves. */
   powerOff(): Promise<void>;
   /** Stops it gracefully. */

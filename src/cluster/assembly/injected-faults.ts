@@ -1,7 +1,8 @@
 // The faults that are injected into a cluster: keeps them, records them in the trace, and has the host apply them.
 
 import type { ProcessIntent } from '../../env/intent.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
+import { loadModule } from '../../env/load-module.ts';
+import { type ProcessFaults, readProcessFaults } from '../../env/process-faults.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
 import { fileServer } from '../../machine/file-server/address.ts';
 import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
@@ -14,6 +15,7 @@ import { Partitions } from '../partitions.ts';
 import type { DockerFaults } from '../processes/process.ts';
 import type { Host } from './host.ts';
 import type { ProcessTable } from './process-table.ts';
+import type { RequestRules } from './request-rules.ts';
 
 type RecordIntents = (component: string, ...intents: ProcessIntent[]) => void;
 
@@ -26,6 +28,7 @@ export class InjectedFaults<Program> {
   readonly #record: RecordIntents;
   readonly #partitions: Partitions;
   readonly #processFaults = new Map<string, ProcessFaults>();
+  #requestRules: RequestRules | undefined;
 
   constructor(table: ProcessTable<Program>, host: Host<Program>, conductor: Conductor, record: RecordIntents) {
     this.#table = table;
@@ -41,18 +44,26 @@ export class InjectedFaults<Program> {
         return [...processesOn(table.config, nodeOrRack), ...rackMembers];
       },
     );
+    const racks = () => table.config.racks?.map(({ name }) => name) ?? [];
+    const end = (name: string) => (name === fileServer ? name : this.#known(name, [...racks(), '*']));
     this.api = {
-      kill: (name) => this.#kill(name),
+      kill: (name) => this.#kill(this.#known(name, racks())),
       start: (name) => {
+        this.#known(name, racks());
         for (const node of nodesInRack(table.config, name)) void table.start(node);
         // Only its kubelet can start a static pod's process.
         void table.start(nodeOfProcess(table.config, name)?.name ?? name);
       },
-      cut: (a, b) => this.#setCut(a, b, true),
-      heal: (a, b) => this.#setCut(a, b, false),
+      cut: (a, b) => this.#setCut(end(a), end(b), true),
+      heal: (a, b) => this.#setCut(end(a), end(b), false),
       cuts: this.#partitions.cuts,
-      setTrouble: (name, faults) => this.#setFaults(name, faults),
+      setTrouble: (name, faults) => this.#setFaults(this.#known(name), readProcessFaults(faults)),
       troubles: this.#processFaults,
+      setRequests: async (user, rules) => {
+        const module = await loadModule(() => import('./request-rules.ts'));
+        this.#requestRules ??= new module.RequestRules(table, record);
+        await this.#requestRules.set(user, rules);
+      },
       setRouter: (faults) => this.#setRouter(faults),
       router: {},
     };
@@ -70,6 +81,11 @@ export class InjectedFaults<Program> {
     for (const { a, b } of [...this.#partitions.cuts]) if (a === name || b === name) this.#partitions.set(a, b, false);
   }
 
+  /** Gives an API server the rules for requests before it starts. Undefined if there is nothing to wait for. */
+  prepare({ name, role }: ProcessStatus): Promise<void> | undefined {
+    return role === 'kube-apiserver' ? this.#requestRules?.sendTo(name) : undefined;
+  }
+
   /** Call with each new status of a process. */
   follow({ name, role, state, runtime }: ProcessStatus): void {
     if (state !== 'starting' && state !== 'running') {
@@ -83,6 +99,13 @@ export class InjectedFaults<Program> {
 
   publishDockerFaults(names = this.#dockerNodes()): void {
     for (const name of names) this.#table.run(name)?.setDockerFaults(this.#dockerFaultsOf(name));
+  }
+
+  /** Returns `name`. Throws unless it is a process or one of `others`. */
+  #known(name: string, others: string[] = []): string {
+    if (this.#table.status(name) || others.includes(name)) return name;
+    const choices = [...this.#table.processes().map((process) => process.name), ...others];
+    throw new Error(`unknown process "${name}": choose from ${choices.join(', ')}`);
   }
 
   #kill(name: string): void {
@@ -156,7 +179,6 @@ export class InjectedFaults<Program> {
   }
 
   #setFaults(name: string, faults: ProcessFaults): void {
-    if (!this.#table.status(name)) return;
     const previous = this.#processFaults.get(name) ?? {};
     this.#storeFaults(name, faults);
     this.#host.setFaults(name, faults);

@@ -38,6 +38,8 @@ export interface ProcessTableOptions<Program> {
   seed: number | undefined;
   connectEtcd: ConnectEtcd | undefined;
   faultsOf(name: string): ProcessFaults;
+  /** A process starts only when this has resolved. */
+  prepare(status: ProcessStatus): Promise<void> | undefined;
   /** Called before subscribers learn of a new status. */
   onStatus(status: ProcessStatus): void;
   record(name: string, intent: ProcessIntent): void;
@@ -159,7 +161,7 @@ export class ProcessTable<Program> {
   }
 
   async #startRun(entry: Entry, run: HostedProcess): Promise<void> {
-    const { plan, pki, connectEtcd } = this.#options;
+    const { plan, pki, connectEtcd, prepare } = this.#options;
     const { launch, poweringOff } = entry;
     const { name, role } = entry.status;
     const isCurrent = () => entry.run === run;
@@ -168,6 +170,8 @@ export class ProcessTable<Program> {
     if (pki && role !== 'etcd') plan.pki ??= await pki;
     if (processesOn(this.config, name).length > 0)
       services.supervisor = (await this.#loadSupervisor()).forNode(name, isCurrent);
+    const preparing = prepare(entry.status);
+    if (preparing) await preparing;
     if (!isCurrent()) return;
     if (launch)
       services.log = (kind, message) => {

@@ -97,7 +97,17 @@ export class FollowerCluster implements Cluster {
         return () => this.#onClock.delete(callback);
       },
     };
-    this.faults = { kill: refuse, start: refuse, cut: refuse, heal: refuse, cuts: [], setRouter: refuse, router: {} };
+    this.faults = {
+      kill: refuse,
+      start: refuse,
+      cut: refuse,
+      heal: refuse,
+      cuts: [],
+      setTrouble: refuse,
+      setRequests: refuse,
+      setRouter: refuse,
+      router: {},
+    };
     void this.#follow();
   }
 

@@ -17,6 +17,8 @@ function start(config = defaultClusterConfig, status = 200) {
     cut: vi.fn(),
     heal: vi.fn(),
     cuts: [],
+    setTrouble: vi.fn(),
+    setRequests: vi.fn(),
     setRouter: vi.fn(),
     router: {},
   };

@@ -78,6 +78,8 @@ class WindowCluster implements Cluster {
     cut: refuse,
     heal: refuse,
     cuts: [],
+    setTrouble: refuse,
+    setRequests: refuse,
     setRouter: refuse,
     router: {},
   };

@@ -146,6 +146,7 @@ export class WorkerHost implements Host<SpawnWorker> {
       debugRaft,
       setUnderlay: (underlay) => void remote.setUnderlay(underlay),
       setDockerFaults: (dockerFaults) => void remote.setDockerFaults(dockerFaults),
+      setRequestRules: (rules, claim) => remote.setRequestRules(rules, Comlink.proxy(claim)),
       powerOff() {
         poweringOff = powerOff();
         return poweringOff;

@@ -18,6 +18,7 @@ import type {
   Progress,
   StartProcess,
 } from '../processes/process.ts';
+import { createRequestFaults, type SetRequestRules } from '../processes/request-faults.ts';
 
 export interface WorkerProcess {
   /** Starts the process; resolves when it serves. */
@@ -36,6 +37,7 @@ export interface WorkerProcess {
   setPaused(paused: boolean): void;
   setUnderlay(underlay: Underlay): void;
   setDockerFaults(faults: DockerFaults): void;
+  setRequestRules: SetRequestRules;
   /** Powers off a Docker node's machine, even while the process is starting. */
   powerOff(): Promise<void>;
   stop(): Promise<void>;
@@ -50,11 +52,13 @@ export function runProcess(startProcess: StartProcess): void {
   const onPowerOff = (registered: typeof powerOff) => {
     powerOff = registered;
   };
+  const { requestFaults, setRequestRules } = createRequestFaults();
   const api: WorkerProcess = {
     async start(workerInit, plan, control, progress, openEmulator, supervisor, log, egress) {
       lockDisk(workerInit.disk);
       const env = createWorkerEnv(workerInit, control, (name) => pausableDisk(openIndexedDbDisk(name), name));
-      running = await startProcess(env, plan, progress, { openEmulator, supervisor, log, egress, onPowerOff });
+      const host = { openEmulator, supervisor, log, egress, onPowerOff, requestFaults };
+      running = await startProcess(env, plan, progress, host);
       // as any uncaught error of a worker this reaches the page, which ends the process
       void running.failed?.then(reportError);
       if (paused) running.setPaused?.(true);
@@ -77,6 +81,7 @@ export function runProcess(startProcess: StartProcess): void {
       dockerFaults = faults;
       running?.setDockerFaults?.(faults);
     },
+    setRequestRules,
     powerOff: () => powerOff(),
     async stop() {
       await running?.stop();

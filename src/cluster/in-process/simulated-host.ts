@@ -6,8 +6,8 @@ import { nullDisk } from '../../env/null-disk.ts';
 import { seededRandom } from '../../env/random.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
 import { silentTrace } from '../../env/trace.ts';
-import type { Clock } from '../../lib/async/clock.ts';
 import type { HostedProcess, OpenHost } from '../assembly/host.ts';
+import { simulatedClusterClock } from './simulated-cluster-clock.ts';
 import { type OpenDisk, spawnInThread, type ThreadHost } from './thread-host.ts';
 
 export interface SimulatedHost extends ThreadHost {
@@ -29,12 +29,17 @@ export interface SimulatedHostOptions extends Pick<SimulationOptions, 'seed' | '
 /** Among calls, only writes take time. It keeps two controllers that undo each other's work from stopping the clock. */
 const writeLatencyMs = 1;
 
-function withWriteLatency(network: Network, clock: Pick<Clock, 'after'>): Network {
+/** The latency is in virtual time, so that a step's write goes out during a pause. */
+function withWriteLatency(network: Network, simulation: Simulation, killed?: AbortSignal): Network {
   return {
     ...network,
     fetch(input, init) {
       if ((init?.method ?? 'GET') === 'GET') return network.fetch(input, init);
-      return new Promise((resolve) => clock.after(writeLatencyMs, () => resolve(network.fetch(input, init))));
+      return new Promise((resolve) =>
+        simulation.after(writeLatencyMs, () => {
+          if (!killed?.aborted) resolve(network.fetch(input, init));
+        }),
+      );
     },
   };
 }
@@ -56,28 +61,17 @@ export const simulatedHost =
     const runs: HostedProcess[] = [];
     const host: SimulatedHost = {
       simulation,
-      timers: simulation,
+      timers: simulation.clock,
       random: seededRandom(simulation.seed),
       outside: { name: 'outside', fetch: outside.fetch },
-      clock: {
-        now: () => simulation.now(),
-        timeSync: simulation.timeSync,
-        rate: 1,
-        paused: false,
-        behind: 0,
-        slowdown: 1,
-        setRate: () => {},
-        fastForward: (milliseconds) => simulation.run(milliseconds),
-        subscribe: () => () => {},
-        setPaused: () => {},
-      },
+      clock: simulatedClusterClock(simulation),
       up(name) {
         // The copy opens the disk once: each opening invalidates the previous handle.
         const env = { ...simulation.env(name) };
-        if (calls) env.network = withWriteLatency(calls.for(name), env.clock);
-        if (!tracing) env.trace = silentTrace();
         const kill = new AbortController();
         kills.set(name, kill);
+        if (calls) env.network = withWriteLatency(calls.for(name), simulation, kill.signal);
+        if (!tracing) env.trace = silentTrace();
         return { env, gates: simulation.gates(name)!, killed: kill.signal };
       },
       down(name) {

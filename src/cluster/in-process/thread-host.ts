@@ -8,6 +8,7 @@ import type { Conductor } from '../../trace/conductor.ts';
 import type { Host, HostedProcess, ProcessSpec } from '../assembly/host.ts';
 import type { ProcessRole } from '../config/config.ts';
 import type { ClusterProcess, StartProcess } from '../processes/process.ts';
+import { createRequestFaults } from '../processes/request-faults.ts';
 
 export interface ThreadHost extends Host<StartProcess> {
   /** Gives a process its environment. Code that is not one of the cluster's processes may take one too. */
@@ -30,9 +31,10 @@ export function spawnInThread(host: ThreadHost, conductor: Conductor, spec: Proc
   const onPowerOff = (registered: typeof powerOff) => {
     powerOff = registered;
   };
+  const { requestFaults, setRequestRules } = createRequestFaults();
   return {
     async start(plan, progress, services) {
-      process = await program(env, plan, progress, { ...services, killed, onPowerOff });
+      process = await program(env, plan, progress, { ...services, killed, onPowerOff, requestFaults });
       void process.failed?.then(fail);
       return process;
     },
@@ -40,6 +42,7 @@ export function spawnInThread(host: ThreadHost, conductor: Conductor, spec: Proc
     debugRaft: async (request) => process?.debugRaft?.(request),
     setUnderlay: (underlay) => process?.setUnderlay?.(underlay),
     setDockerFaults: (dockerFaults) => process?.setDockerFaults?.(dockerFaults),
+    setRequestRules,
     powerOff: async () => powerOff?.(),
     stop: async () => process?.stop(),
     kill() {

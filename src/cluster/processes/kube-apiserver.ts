@@ -56,6 +56,7 @@ export const apiServerProcess =
         { name: 'scheduler', url: `http://${colocated('kube-scheduler')}:10259/healthz` },
       ],
       history,
+      faults: host.requestFaults,
       serviceCidr: plan.config.networking.serviceSubnet,
       advertiseAddress: advertiseAddress.address,
       advertisePort: advertiseAddress.port,

@@ -1,5 +1,6 @@
 // How a process of the cluster is started, wherever it is hosted.
 
+import type { RequestFaultPolicy } from '../../apiserver/faults/request-faults.ts';
 import type { Env, Json, Running } from '../../env/env.ts';
 import type { EtcdClient } from '../../etcd/client/types.ts';
 import type { Damage } from '../../etcd/server/damage.ts';
@@ -53,6 +54,8 @@ export interface ProcessHost {
   openEmulator?: OpenEmulator;
   /** For an API server whose etcd is in the same thread. */
   connectEtcd?: ConnectEtcd | undefined;
+  /** For an API server: the current policy for injected faults, if there is one. */
+  requestFaults?(): RequestFaultPolicy | undefined;
   /** For a control-plane node. */
   supervisor?: NodeSupervisor | undefined;
   /** For a static pod's process: writes to the container's log, or to the audit log. */

@@ -1,7 +1,7 @@
 // A recipe that recreates a sandbox: configuration, initial state and actions. It comes from links, so it is untrusted.
 
 import type { Extent } from '../../env/block-store.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
+import { type ProcessFaults, readProcessFaults } from '../../env/process-faults.ts';
 import type { FileEntry } from '../../files/archive.ts';
 import type { LoadedImage } from '../../image-store/blob-cache.ts';
 import { attempt } from '../../lib/errors.ts';
@@ -118,19 +118,11 @@ function readAction(action: unknown, names: ReadonlySet<string>): Action {
 }
 
 const dayMs = 86_400_000;
-const validators: Readonly<Record<string, (value: unknown) => boolean>> = {
-  frozen: (value) => typeof value === 'boolean',
-  diskFull: (value) => typeof value === 'boolean',
-  delay: (value) => isUpTo(value, dayMs),
-  skew: (value) => isUpTo(value, dayMs),
-  loss: (value) => isUpTo(value, 1),
-} satisfies Record<keyof ProcessFaults, (value: unknown) => boolean>;
 
-const isProcessFaults = (processFaults: unknown): processFaults is ProcessFaults =>
-  isObject(processFaults) &&
-  Object.entries(processFaults).every(
-    ([fault, value]) => Object.hasOwn(validators, fault) && validators[fault]?.(value),
-  );
+function isProcessFaults(given: unknown): boolean {
+  const faults = attempt(() => readProcessFaults(given));
+  return faults !== undefined && Math.max(faults.delay ?? 0, faults.skew ?? 0) <= dayMs;
+}
 
 function readFaults(faults: unknown, names: ReadonlySet<string>): FaultState {
   if (!isObject(faults)) throw damagedSandboxError();

@@ -85,7 +85,7 @@ class Restore {
       if (names.includes(a) || names.includes(b)) faults.heal(a, b);
     }
     for (const name of names) {
-      if (faults.troubles?.has(name)) faults.setTrouble?.(name, {});
+      if (faults.troubles?.has(name)) faults.setTrouble(name, {});
     }
   }
 

@@ -38,7 +38,7 @@ const bootTimeout = 180_000;
 async function restoreNode({ cluster, timer, rest }: ExamHost, { values }: ExamTask): Promise<void> {
   const node = connectNode(cluster, values['node2'] ?? '');
   for (const { a, b } of [...cluster.faults.cuts]) if ([a, b].includes(node.name)) cluster.faults.heal(a, b);
-  if (cluster.faults.troubles?.has(node.name)) cluster.faults.setTrouble?.(node.name, {});
+  if (cluster.faults.troubles?.has(node.name)) cluster.faults.setTrouble(node.name, {});
   if (node.unreachable()) cluster.faults.start(node.name);
   const deadline = timer.now() + bootTimeout;
   while (node.unreachable() && timer.now() < deadline) await rest();

@@ -128,7 +128,7 @@ function setFaults(cluster: RecipeContext['cluster'], { killed, cuts, troubles =
   const { faults } = cluster;
   const current = activeFaults(cluster);
   for (const cut of current.cuts) if (!cuts.some(({ a, b }) => a === cut.a && b === cut.b)) faults.heal(cut.a, cut.b);
-  for (const name of Object.keys({ ...current.troubles, ...troubles })) faults.setTrouble?.(name, troubles[name] ?? {});
+  for (const name of Object.keys({ ...current.troubles, ...troubles })) faults.setTrouble(name, troubles[name] ?? {});
   for (const name of current.killed) if (!killed.includes(name)) faults.start(name);
   for (const name of killed) if (!current.killed.includes(name)) faults.kill(name);
   for (const { a, b } of cuts) faults.cut(a, b);

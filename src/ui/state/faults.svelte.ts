@@ -77,13 +77,13 @@ export class FaultControls {
 
   /** Whether the cluster's host can do more than kill and cut. */
   get supportsProcessFaults(): boolean {
-    return this.#connection.cluster?.faults.setTrouble !== undefined;
+    return this.#connection.cluster?.faults.troubles !== undefined;
   }
 
   /** Merges a change into the faults of a process. */
   update(name: string, change: ProcessFaults): void {
     const faults = Object.entries({ ...this.troubles.get(name), ...change }).filter(([, value]) => value);
-    this.#connection.cluster?.faults.setTrouble?.(name, Object.fromEntries(faults));
+    this.#connection.cluster?.faults.setTrouble(name, Object.fromEntries(faults));
     this.read();
   }
 

@@ -141,6 +141,7 @@ export class FakeCluster implements Cluster {
     setRouter: (router) => void Object.assign(this.faults, { router }),
     cuts: this.#cuts.cuts,
     troubles: this.#faults,
+    setRequests: () => Promise.reject(new Error('a fake cluster has no request faults')),
     setTrouble: (name, faults) => void this.#faults.set(name, faults),
     kill: (name) => {
       this.#set(name, 'killed');

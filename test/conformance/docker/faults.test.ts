@@ -189,23 +189,23 @@ skipIf(noEngine).describe('faults of Docker nodes', { timeout: 240_000 }, () => 
   });
 
   test('latency applies to the traffic between pods', async () => {
-    c.cluster.faults.setTrouble?.('node-1', { delay: 250 });
+    c.cluster.faults.setTrouble('node-1', { delay: 250 });
     await eventually(hasDirectLink).toBe(false);
     const ping = await c.ok('kubectl exec b -- ping -c 2 -W 10 $a');
     expect(Number(/min\/avg\/max = (\d+)/.exec(ping)?.[1])).toBeGreaterThanOrEqual(490);
-    c.cluster.faults.setTrouble?.('node-1', {});
+    c.cluster.faults.setTrouble('node-1', {});
     await eventually(hasDirectLink).toBe(true);
   });
 
   test('a frozen node does not respond, and another node publishes the ports', async () => {
     await eventually(() => c.getFromComputer(30080)).toMatch(/^[ab]$/);
-    c.cluster.faults.setTrouble?.('node-1', { frozen: true });
+    c.cluster.faults.setTrouble('node-1', { frozen: true });
     await eventually(() => podStates('node-1')).toEqual(['paused']);
     expect(await podStates('node-2')).toEqual(['running']);
     await eventually(hasDirectLink).toBe(false);
     expect((await c.sh('kubectl exec b -- ping -c 1 -W 2 $a')).code).toBe(1);
     await eventually(() => c.getFromComputer(30080)).toBe('b');
-    c.cluster.faults.setTrouble?.('node-1', {});
+    c.cluster.faults.setTrouble('node-1', {});
     await eventually(() => request('b', 'a')).toBe('a');
     await eventually(() => c.getFromComputer(30080)).toBe('a');
     expect(await restarts()).toBe('0 0');
@@ -213,7 +213,7 @@ skipIf(noEngine).describe('faults of Docker nodes', { timeout: 240_000 }, () => 
   });
 
   test('a kill powers a node off, even a frozen one, and its pods restart with their volumes', async () => {
-    c.cluster.faults.setTrouble?.('node-1', { frozen: true });
+    c.cluster.faults.setTrouble('node-1', { frozen: true });
     await eventually(() => podStates('node-1')).toEqual(['paused']);
     c.cluster.faults.kill('node-1');
     await eventually(() => states(`${nodeLabel}=node-1`)).toEqual([]);

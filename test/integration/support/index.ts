@@ -163,7 +163,7 @@ function harness(cluster: InProcessCluster, config: ClusterConfig, nodes: 'hollo
     eventually: <T>(check: () => T | Promise<T>, timeout = 120_000) =>
       run(poll(check, { clock, timeout, interval: 250 })),
     sleep: (milliseconds: number) => run(sleep(clock, milliseconds)),
-    now: () => clock.now(),
+    now: () => cluster.clock.now(),
     /** Sends one request from a node, on a new connection. */
     request: (ip: string, port: number, options: RequestOptions = {}) => run(request(ip, port, options)),
     /** A failure to connect shows on the first read. Wrap reads in `run`. */

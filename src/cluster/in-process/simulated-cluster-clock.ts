@@ -1,0 +1,47 @@
+// Controls cluster time in a simulation. As on the other hosts, a pause stops it, and holds up a fast-forward.
+
+import type { Simulation } from '../../env/simulated/simulation.ts';
+import { monotonic } from '../../lib/async/date-steps.ts';
+import type { Host } from '../assembly/host.ts';
+
+export function simulatedClusterClock(simulation: Simulation): Host<unknown>['clock'] {
+  const { clock } = simulation;
+  const subscribers = new Set<() => void>();
+
+  function subscribe(callback: () => void): () => void {
+    subscribers.add(callback);
+    return () => subscribers.delete(callback);
+  }
+
+  const nextChange = () =>
+    new Promise<void>((resolve) => {
+      const unsubscribe = subscribe(() => {
+        unsubscribe();
+        resolve();
+      });
+    });
+
+  return {
+    now: clock.now,
+    timeSync: simulation.timeSync,
+    rate: 1,
+    get paused() {
+      return simulation.paused;
+    },
+    behind: 0,
+    slowdown: 1,
+    setRate: () => {},
+    async fastForward(milliseconds) {
+      const target = monotonic(clock) + milliseconds;
+      do {
+        while (simulation.paused && target > monotonic(clock)) await nextChange();
+        await simulation.run(Math.max(0, target - monotonic(clock)));
+      } while (target > monotonic(clock));
+    },
+    subscribe,
+    setPaused(paused) {
+      simulation.setPaused(paused);
+      for (const subscriber of [...subscribers]) subscriber();
+    },
+  };
+}
