@@ -26,6 +26,8 @@ export interface ControllerManagerConfig {
   rootCa: string;
   /** Stands in for --cluster-signing-cert-file and --cluster-signing-key-file. If omitted, CSRs are not signed. */
   certificateSigner?: CertificateSigner;
+  /** Not upstream: how long the snapshot controller waits, so that it does not slow down the cluster's start. */
+  snapshotStartDelayMs: number;
   /** Not upstream: the cluster has Docker nodes, which may not have registered yet. */
   hasDockerNodes?: boolean;
 }
@@ -42,4 +44,5 @@ export const defaultConfig: ControllerManagerConfig = {
   workers: 5,
   hpaSyncPeriodMs: 15_000,
   rootCa: '',
+  snapshotStartDelayMs: 4000,
 };

@@ -22,7 +22,7 @@ const prefixes = {
   services: '/registry/services/specs/',
 };
 /** How long to batch changes, in ms. */
-const delay = 1_000;
+const delay = 200;
 
 /** Watches ServiceCIDRs and IPAddresses until stopped. */
 export function keepServiceRanges(core: Pick<Core, 'env' | 'config' | 'store' | 'catalog'>): { stop(): void } {

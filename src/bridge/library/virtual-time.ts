@@ -10,6 +10,7 @@ import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
 import type { ServeOptions } from '../headless/options.ts';
 import { headlessConfig, headlessPlan } from '../headless/plan.ts';
+import { tuningFor } from '../headless/tuning.ts';
 import { Driver } from './driver.ts';
 import type { TimeMode } from './time-mode.ts';
 
@@ -19,17 +20,18 @@ export async function startInVirtualTime(
   startTime: number | undefined,
 ): Promise<TimeMode> {
   const { seed = 1, leaderElect, enabledControllers = ['*'], authenticate } = options;
+  const { manager, kubelet, quotaBytes } = tuningFor(options.hollowNodes);
   const config = headlessConfig(options);
   const cluster = assembleCluster({
     config,
     host: simulatedHost({ seed, network: 'calls' }),
-    store: new MemoryStore(),
+    store: new MemoryStore({ quotaBytes }),
     components: {
       'kube-apiserver': apiServerProcess((env, server) => startApiServer(env, { ...server, authenticate })),
-      'kube-controller-manager': controllerManagerProcess({ leaderElect, controllers: enabledControllers }),
+      'kube-controller-manager': controllerManagerProcess({ ...manager, leaderElect, controllers: enabledControllers }),
       'kube-scheduler': schedulerProcess({ leaderElect }),
     },
-    nodes: nodeProcess(async (env, plan, node) => ({ ...hollowMachine(env, plan, node), proxy: false })),
+    nodes: nodeProcess(async (env, plan, node) => ({ ...hollowMachine(env, plan, node), kubelet, proxy: false })),
     state: { time: startTime },
     seed,
     plan: headlessPlan(options, config),

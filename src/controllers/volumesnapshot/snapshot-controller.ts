@@ -31,17 +31,16 @@ import { syncContent } from './sync-content.ts';
 import { syncSnapshot } from './sync-snapshot.ts';
 
 const name = 'snapshot-controller';
-/** An initial delay, to avoid competing with cluster startup. */
-const startDelayMs = 4000;
 const installRetryMs = 2000;
 const establishedPollMs = 200;
 
-export const initSnapshotController: InitController = ({ env, client, informers, recorder, onError, controller }) => {
+export const initSnapshotController: InitController = (context) => {
+  const { env, client, config, informers, recorder, onError, controller } = context;
   const claims = informers.of(persistentVolumeClaims);
   const volumes = informers.of(persistentVolumes);
   return {
     async run(signal) {
-      await sleep(env.clock, startDelayMs, signal).catch(() => {});
+      await sleep(env.clock, config.snapshotStartDelayMs, signal).catch(() => {});
       while (!signal.aborted) {
         try {
           await install(client, env.clock, signal);
