@@ -14,7 +14,7 @@ const script = `
 import { startCluster } from ${library};
 const time = process.argv[1];
 const heap = async () => {
-  for (let i = 0; i < 3; i++) await new Promise((resolve) => setTimeout(resolve, 10)).then(gc);
+  for (let i = 0; i < 3; i++) await new Promise((resolve) => setTimeout(resolve, 10)).then(() => gc());
   return process.memoryUsage().heapUsed;
 };
 let before;

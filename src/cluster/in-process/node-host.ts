@@ -15,7 +15,7 @@ import { systemRandom } from '../../env/system-random.ts';
 import { silentTrace } from '../../env/trace.ts';
 import type { HostContext, OpenHost } from '../assembly/host.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
-import { type OpenDisk, spawnInThread, type ThreadHost } from './thread-host.ts';
+import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';
 
 export interface NodeHostOptions {
   /** Default: disks that store nothing. */
@@ -49,12 +49,13 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       for (const process of alive.values()) setFaultyClock(process.clock, setting, process.faults);
     },
   });
+  const { spawn, release } = threadSpawner(conductor);
   const host: NodeHost = {
     clock,
     timers: clock.clock,
     random: systemRandom,
     outside: { name: 'outside', fetch: network.for('outside').fetch },
-    spawn: (spec) => spawnInThread(host, conductor, spec),
+    spawn: (spec) => spawn(host, spec),
     up(name, role) {
       const maxRate = role === 'etcd' ? 1 : undefined;
       const own = new ScaledClock(clock.setting, maxRate, dilatedClock);
@@ -98,7 +99,10 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       const running = [...alive.values()].flatMap(({ clock, faults }) => (faults.frozen ? [] : clock));
       return Math.min(...[clock.clock, ...running].map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
     },
-    close: () => clock.close(),
+    close() {
+      release();
+      clock.close();
+    },
   };
   return host;
 }

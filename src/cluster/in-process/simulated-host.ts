@@ -6,9 +6,9 @@ import { nullDisk } from '../../env/null-disk.ts';
 import { seededRandom } from '../../env/random.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
 import { silentTrace } from '../../env/trace.ts';
-import type { HostedProcess, OpenHost } from '../assembly/host.ts';
+import type { OpenHost } from '../assembly/host.ts';
 import { simulatedClusterClock } from './simulated-cluster-clock.ts';
-import { type OpenDisk, spawnInThread, type ThreadHost } from './thread-host.ts';
+import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';
 
 export interface SimulatedHost extends ThreadHost {
   readonly simulation: Simulation;
@@ -58,7 +58,7 @@ export const simulatedHost =
     const calls = network === 'calls' ? new LocalNetwork(simulation, simulation.random) : undefined;
     const outside = calls ? withWriteLatency(calls.for('outside'), simulation) : simulation.network.up('outside');
     const kills = new Map<string, AbortController>();
-    const runs: HostedProcess[] = [];
+    const { spawn, release } = threadSpawner(conductor);
     const host: SimulatedHost = {
       simulation,
       timers: simulation.clock,
@@ -79,12 +79,7 @@ export const simulatedHost =
         calls?.takeDown(name);
         kills.get(name)?.abort();
       },
-      spawn(spec) {
-        const run = spawnInThread(host, conductor, spec);
-        // etcd would write to its disk as it stops.
-        if (spec.role !== 'etcd') runs.push(run);
-        return run;
-      },
+      spawn: (spec) => spawn(host, spec),
       setCut(a, b, cut) {
         if (calls) calls.setCut(a, b, cut);
         else if (cut) simulation.network.cut(a, b);
@@ -94,11 +89,7 @@ export const simulatedHost =
         simulation.setFaults(name, faults);
         calls?.setFaults(name, faults);
       },
-      close() {
-        // A killed process can do no more. But Node.js retains an abort signal that has listeners until it aborts, and
-        // with it the whole cluster.
-        for (const run of runs.splice(0)) run.stop().catch(() => {});
-      },
+      close: release,
     };
     return host;
   };

@@ -20,13 +20,34 @@ export interface ThreadHost extends Host<StartProcess> {
 /** Opens a process's disk, whose contents survive restarts. */
 export type OpenDisk = (process: string) => Disk;
 
-export function spawnInThread(host: ThreadHost, conductor: Conductor, spec: ProcessSpec<StartProcess>): HostedProcess {
+/** A host's `spawn`, and `release` for its `close`. */
+export function threadSpawner(conductor: Conductor) {
+  const runs: HostedProcess[] = [];
+  return {
+    spawn(host: ThreadHost, spec: ProcessSpec<StartProcess>): HostedProcess {
+      const run = spawnInThread(host, conductor, spec);
+      // etcd would write to its disk as it stops.
+      if (spec.role !== 'etcd') runs.push(run);
+      return run;
+    },
+    /**
+     * A killed process can do no more. But Node.js retains an abort signal that has listeners until it aborts, and with
+     * it the whole cluster.
+     */
+    release(): void {
+      for (const run of runs.splice(0)) run.stop().catch(() => {});
+    },
+  };
+}
+
+function spawnInThread(host: ThreadHost, conductor: Conductor, spec: ProcessSpec<StartProcess>): HostedProcess {
   const { name, role, program, faults, seed, fail } = spec;
   const { env: unseeded, gates, killed } = host.up(name, role);
   const env = seed === undefined ? unseeded : { ...unseeded, random: withSeed(unseeded.random, seed) };
   host.setFaults(name, faults);
   conductor.attach(name, gates);
   let process: ClusterProcess | undefined;
+  let stopped: Promise<void> | undefined;
   let powerOff: (() => Promise<void>) | undefined;
   const onPowerOff = (registered: typeof powerOff) => {
     powerOff = registered;
@@ -44,7 +65,10 @@ export function spawnInThread(host: ThreadHost, conductor: Conductor, spec: Proc
     setDockerFaults: (dockerFaults) => process?.setDockerFaults?.(dockerFaults),
     setRequestRules,
     powerOff: async () => powerOff?.(),
-    stop: async () => process?.stop(),
+    async stop() {
+      stopped ??= process?.stop();
+      await stopped;
+    },
     kill() {
       host.down(name);
       conductor.detach(name);
