@@ -38,16 +38,18 @@ async function read<T>({ cluster }: Wait, path: string): Promise<T | undefined> 
 }
 
 /**
- * Resolves when every node is Ready and, if its controller runs, has lost its taint. A status from before `startedAt`,
- * as in a data directory, does not count.
+ * Resolves when every node is Ready and has lost its taint, as far as `controllers` let it. A status from before
+ * `startedAt`, as in a data directory, does not count.
  */
 export async function waitForNodes(wait: Wait, startedAt: number, controllers?: readonly string[]): Promise<void> {
+  const getsPodCidr = controllers?.includes('node-ipam-controller') ?? true;
   const losesTaint = controllers?.includes('node-lifecycle-controller') ?? true;
   for (const { name } of allNodes(wait.cluster.config))
     await poll(wait, async () => {
       const node = await read<Node>(wait, `/api/v1/nodes/${name}`);
       const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
       const isCurrent = Date.parse(ready?.lastHeartbeatTime ?? '') >= Math.floor(startedAt / 1000) * 1000;
+      if (isCurrent && !getsPodCidr) return undefined;
       if (!isCurrent || ready?.status !== 'True')
         return `node ${name} did not become Ready: ${(isCurrent && ready?.message) || 'it has not reported its status'}`;
       const isTainted = losesTaint && node?.spec?.taints?.some(({ key }) => key === notReadyTaint);

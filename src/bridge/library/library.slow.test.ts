@@ -76,6 +76,11 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
     expect(await lines(cluster, 'get replicasets,pods -o name')).toEqual([expect.stringMatching(/^replicaset/)]);
   });
 
+  test('it starts without any controller', async () => {
+    const cluster = await start({ time, controllers: [] });
+    expect(await lines(cluster, 'get nodes,serviceaccounts -o name')).toEqual(['node/node-1', 'node/node-2']);
+  });
+
   test('an added user has only the rights of its groups and bindings', async () => {
     const cluster = await start({ time, nodes: 0 });
     const jane = cluster.addUser('jane', []);
