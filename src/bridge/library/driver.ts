@@ -7,8 +7,10 @@ import type { Simulation } from '../../env/simulated/simulation.ts';
 import { abortable } from '../../lib/async/abortable.ts';
 import { timeoutSignal } from '../../lib/async/clock.ts';
 
-/** In virtual ms. */
+/** In ms of cluster time, so a pause does not count. */
 const maxWaitMs = 3_600_000;
+/** During a pause, it runs for deliveries and kubectl's polls, but not until a command times out. */
+const maxPausedWaitMs = 1000;
 
 export class Driver {
   readonly #simulation: Simulation;
@@ -24,11 +26,11 @@ export class Driver {
 
   /** Runs the simulation until `work` has ended. Rejects after an hour of virtual time, or when the cluster stops. */
   async during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const { signal, cancel } = timeoutSignal(this.#simulation, maxWaitMs, this.#stopped);
+    const { signal, cancel } = timeoutSignal(this.#simulation.clock, maxWaitMs, this.#stopped);
     this.#waiting++;
     try {
       const result = abortable(work(signal), signal);
-      void this.#drive();
+      void this.drive();
       return await result;
     } catch (error) {
       const hasTimedOut = signal.aborted && !this.#stopped.aborted;
@@ -42,19 +44,31 @@ export class Driver {
   /** Calls `run`, which runs the simulation itself, after the runs that were asked for earlier. */
   inTurn<T>(run: () => Promise<T>): Promise<T> {
     const result = new Promise<T>((resolve, reject) => this.#runs.push(() => run().then(resolve, reject)));
-    void this.#drive();
+    void this.drive();
     return abortable(result, this.#stopped);
   }
 
-  async #drive(): Promise<void> {
+  /** Call when a wait may be able to go on, as after a step. */
+  async drive(): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
-    const hasNoWait = () => this.#waiting === 0 || this.#runs.length > 0;
     try {
-      while (!this.#stopped.aborted && (this.#waiting > 0 || this.#runs.length > 0))
-        await (this.#runs.shift()?.() ?? this.#simulation.runUntil(hasNoWait, maxWaitMs));
+      while (!this.#stopped.aborted) {
+        const run = this.#runs.shift();
+        if (run) await run();
+        else if (this.#waiting === 0 || !(await this.#serveWaits())) return;
+      }
     } finally {
       this.#isRunning = false;
     }
+  }
+
+  /** False if the waits are blocked by a pause. */
+  async #serveWaits(): Promise<boolean> {
+    const simulation = this.#simulation;
+    const isDone = () => this.#waiting === 0 || this.#runs.length > 0;
+    const isBlocked = () => simulation.paused && !simulation.isDueWithin(maxPausedWaitMs);
+    await simulation.runUntil(() => isDone() || isBlocked(), maxWaitMs);
+    return isDone() || !isBlocked();
   }
 }

@@ -101,6 +101,27 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
     expect(await column(cluster, 'configmaps', '.metadata.name')).toEqual(['after', 'before', 'kube-root-ca.crt']);
   });
 
+  test('a write waits during a pause, and steps lead to its pod', async () => {
+    const cluster = await start({ time });
+    const { conductor } = cluster;
+    await cluster.settled();
+    conductor.pause();
+    const pausedAt = cluster.clock.now();
+    const creating = lines(cluster, 'run web --image=nginx');
+    await expect
+      .poll(() => conductor.state.waiting.map(({ event }) => event.gate), { timeout: 20_000 })
+      .toEqual(['write']);
+    conductor.step();
+    await creating;
+    expect(await column(cluster, 'pods', '.spec.nodeName')).toEqual(['<none>']);
+    while (!conductor.state.waiting.some(({ event }) => event.gate === 'sync pod')) {
+      conductor.step();
+      await cluster.settled();
+    }
+    expect(await column(cluster, 'pods', '.spec.nodeName')).toEqual([expect.stringMatching(/^node-/)]);
+    expect(cluster.clock.now()).toBe(pausedAt);
+  });
+
   test('a bad manifest is refused with its cause', async () => {
     await expect(startCluster({ time, manifests: ['missing.yaml'] })).rejects.toThrow('"missing.yaml" does not exist');
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'empty' }, spec: {} };

@@ -38,6 +38,9 @@ export async function startInVirtualTime(
   });
   const { simulation } = cluster.host;
   const driver = new Driver(simulation, stopped);
+  cluster.conductor.subscribe(() => void driver.drive());
+  // The user's timers end with the cluster, even in the middle of a fast-forward.
+  stopped.addEventListener('abort', () => simulation.setPaused(true));
   await driver.during(() =>
     cluster.launch('etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'node'),
   );

@@ -333,6 +333,11 @@ export class Simulation {
     for (const listener of [...this.#skipListeners]) listener();
   }
 
+  /** Whether any timer or delivery is. */
+  isDueWithin(milliseconds: number): boolean {
+    return (this.#events.nextDue ?? Number.POSITIVE_INFINITY) <= this.#now + milliseconds;
+  }
+
   /** Runs until a promise settles; rejects if it does not within `limit` ms of virtual time. */
   async finish<T>(promise: Promise<T>, limit = 600_000): Promise<T> {
     let settled = false;
