@@ -21,6 +21,7 @@ export const benchmarks = new Map([
   ['guest', "Drydock's x86 interpreter, against v86's"],
   ['helm', 'The output and time of helm template, against real Helm'],
   ['lesson-storage', 'The storage that lessons use'],
+  ['library', "The library's start and memory, against envtest's programs"],
   ['loops', 'Rollouts, scheduling and failover'],
   ['npm-limits', "The time and memory of npm's shortcut on large projects"],
   ['npm-lines', 'Successive `RUN npm install` lines, against a single one'],

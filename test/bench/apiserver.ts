@@ -2,18 +2,18 @@
 // 1,000 watchers at 500 events/s, and memory use. Runs with in-memory etcd, with three durable members, against the
 // real kube-apiserver, and in Chromium over ports. Printed, never asserted.
 //
-// `verbs list watch memory durable real chromium` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the load. The
-// server runs in a separate process (test/bench/served.ts).
+// `verbs list watch memory durable real envtest chromium` selects sections. In `real` both sides sync each write to
+// disk, and in `envtest` neither does. DRYDOCK_BENCH_SCALE=0.1 scales the load. The server runs in a separate process
+// (test/bench/served.ts).
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findApiServer } from '../../src/api/testing/real-apiserver.ts';
 import { startRealServer } from '../conformance/apiserver/pair.ts';
-import { hasRealEtcd } from '../support/real-etcd.ts';
 import { inBrowser } from './apiserver-browser.ts';
 import { configMap, configMaps, pod, pods as podsPath, serviceAccount, serviceAccounts } from './apiserver-objects.ts';
 import { Connection } from './connection.ts';
+import { findPrograms, startEnvtest } from './envtest.ts';
 import { inParallel, percentile, timed } from './parallel.ts';
 import { call, type Server, startServer, stopServer, usage } from './served.ts';
 
@@ -50,10 +50,13 @@ async function verbs(server: Server): Promise<void> {
  * Each verb on our server and then on the real one; twice, because the first round includes JIT compilation. The real
  * server's CPU time excludes its etcd.
  */
-async function besideReal(ours: Server, folder: string): Promise<void> {
-  const found = hasRealEtcd() ? findApiServer() : { missing: 'there is no etcd (Debian package etcd-server)' };
+async function beside(
+  ours: Server,
+  startReal: (binary: string) => Promise<Omit<Server, 'idle'> & { stop(): Promise<void> }>,
+): Promise<void> {
+  const found = findPrograms();
   if (found.missing !== undefined) return console.log(`skipped: ${found.missing}`);
-  const real = { ...(await startRealServer(found.path, folder)), idle: [] };
+  const real = { ...(await startReal(found.path)), idle: [] };
   try {
     for (const round of ['cold', 'warm']) {
       const ratios: string[] = [];
@@ -180,7 +183,11 @@ const chosen = Object.entries(parts).flatMap(([name, part]) =>
 if (chosen.length > 0) await run('store in memory', 0, chosen);
 if (wanted.length === 0 || wanted.includes('durable')) await run('three durable members', 3, [verbs]);
 if (wanted.length === 0 || wanted.includes('real'))
-  await run('one durable member, beside kube-apiserver', 1, [besideReal]);
+  await run('one durable member, beside kube-apiserver', 1, [
+    (ours, folder) => beside(ours, (binary) => startRealServer(binary, folder)),
+  ]);
+if (wanted.length === 0 || wanted.includes('envtest'))
+  await run("store in memory, beside envtest's programs", 0, [(ours) => beside(ours, startEnvtest)]);
 if (wanted.length === 0 || wanted.includes('chromium')) {
   console.log(`--- in Chromium over ports, IndexedDB, ${clients} clients; load ${loadavg()[0]?.toFixed(1)}`);
   await inBrowser(scale);

@@ -40,13 +40,13 @@ export async function stopServer({ child, idle }: Server): Promise<void> {
 }
 
 /** CPU milliseconds and resident megabytes of the server so far. */
-export function usage({ child }: Server): { cpu: number; memory: number } {
+export function usage({ child }: Pick<Server, 'child'>): { cpu: number; memory: number } {
   const stat = readFileSync(`/proc/${child.pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return { cpu: (Number(stat[11]) + Number(stat[12])) * 10, memory: (Number(stat[21]) * 4096) / 2 ** 20 };
 }
 
 export async function call(
-  { port, token, idle }: Server,
+  { port, token, idle }: Omit<Server, 'child'>,
   method: string,
   path: string,
   body?: string,

@@ -9,6 +9,7 @@ import { freePort } from '../../src/lib/testing/free-port.ts';
 export interface RealEtcd {
   /** "http://127.0.0.1:<port>", one a member. */
   endpoints: string[];
+  processes: ChildProcess[];
   /** Ends one member with SIGKILL. */
   kill(index: number): Promise<void>;
   stop(): Promise<void>;
@@ -68,5 +69,5 @@ export async function startRealEtcd(count = 1, extraArgs: string[] = []): Promis
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }
-  return { endpoints: members.map(({ client }) => client), kill, stop };
+  return { endpoints: members.map(({ client }) => client), processes, kill, stop };
 }
