@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { copyQuickJs } from './bundle.mjs';
 import { root } from './run.mjs';
+import { startChunks } from './start-chunks.ts';
 
 /** Builds both, with the licences of what is in them. `headless` leaves out whatever needs the page. */
 export async function buildCommand(outDir = join(root, 'cli'), { headless = false } = {}) {
@@ -15,7 +16,7 @@ export async function buildCommand(outDir = join(root, 'cli'), { headless = fals
     configFile: false,
     publicDir: false,
     logLevel: 'error',
-    plugins: [notices().write],
+    plugins: [notices().write, startChunks()],
     ssr: { noExternal: true, resolve: { conditions: [condition, ...defaultServerConditions] } },
     build: {
       ssr: true,
@@ -28,7 +29,8 @@ export async function buildCommand(outDir = join(root, 'cli'), { headless = fals
           entryFileNames: '[name].mjs',
           chunkFileNames: '[name]-[hash].mjs',
           // Line breaks stay, because Node.js prints the source line of an uncaught error.
-          minify: { compress: true, mangle: true, codegen: { removeWhitespace: false } },
+          // One character outside ASCII would make V8 store and scan its file at two bytes a character.
+          minify: { compress: true, mangle: true, codegen: { removeWhitespace: false, asciiOnly: true } },
           comments: { legal: true, annotation: false, jsdoc: false },
         },
       },
