@@ -23,6 +23,15 @@ test('is under 255 MB and has no dependencies', { tag: '@release' }, () => {
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);
 });
 
+test('exports the library', { tag: '@release' }, () => {
+  const script = `const cluster = await (await import('drydock/cluster')).startCluster({ nodes: 1 });
+    console.log((await cluster.kubectl('get nodes -o name')).stdout.trim());
+    await cluster.stop();`;
+  const args = ['--input-type=module', '--eval', script];
+  const result = spawnSync(process.execPath, args, { cwd: join(folder, 'user'), encoding: 'utf8', timeout: 60_000 });
+  expect(result).toMatchObject({ status: 0, stdout: 'node/node-1\n' });
+});
+
 test('has every image of the recipes, with all of its layers', { tag: '@release' }, () => {
   const json = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
   const layout = join(modules, 'drydock', 'dist', 'images');

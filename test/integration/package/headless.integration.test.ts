@@ -138,3 +138,22 @@ test('CommonJS can require the library', async () => {
   const result = await node('--input-type=commonjs', '--print', "typeof require('drydock/cluster').startCluster");
   expect(result).toEqual({ code: 0, stdout: 'function\n', stderr: '' });
 });
+
+test("the manual's tests of a controller compile and pass", async () => {
+  const fileName = /^\/\/ (?<name>\S+)/;
+  const blocks = codeBlocks('learning/testing-controllers.md', 'ts');
+  const files = Object.fromEntries(blocks.map((code) => [`manual/${fileName.exec(code)?.groups?.['name']}`, code]));
+  writeFiles(project, files);
+  const compiled = await tsc(
+    '--allowImportingTsExtensions',
+    '--skipLibCheck',
+    '--types',
+    'node',
+    ...Object.keys(files),
+  );
+  expect(compiled).toMatchObject({ code: 0, stdout: '' });
+
+  const { code, stdout, stderr } = await node(bin('vitest'), 'run', '--no-color', '--maxWorkers=1');
+  expect(stdout, stderr).toMatch(/Tests +3 passed \(3\)/);
+  expect(code, stdout + stderr).toBe(0);
+});
