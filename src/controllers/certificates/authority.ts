@@ -2,6 +2,7 @@
 // Keys are ECDSA P-256, which are fast to generate. Callers supply the time; this module never reads a clock.
 
 import { pemBytes } from '../../api/util/der.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { randomInt } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { base64OfBytes } from '../../lib/encoding/base64.ts';
@@ -43,6 +44,8 @@ export interface Authority extends KeyPairPem {
   /** Signs CSRs for the controller manager. */
   signer: CertificateSigner;
 }
+
+const loadParser = () => loadModule(() => import('./parse-request.ts'));
 
 function pem(label: string, bytes: Uint8Array): string {
   const lines = base64OfBytes(bytes).match(pemLine) ?? [];
@@ -167,9 +170,9 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
       issue({ commonName: 'kube-apiserver', usages: ['serverAuth'], dnsNames, ipAddresses }, years),
     issueClient: (commonName, organizations) => issue({ commonName, organizations, usages: ['clientAuth'] }),
     signer: {
-      read: async (request) => (await import('./parse-request.ts')).readRequest(request),
+      read: async (request) => (await loadParser()).readRequest(request),
       async sign(request, usages, from, seconds) {
-        const holder = await (await import('./parse-request.ts')).verifiedRequest(request);
+        const holder = await (await loadParser()).verifiedRequest(request);
         const purposes = usages.flatMap((usage) => purposesByUsage[usage] ?? []);
         return issueFor(holder, purposes, from, seconds * 1000);
       },
