@@ -71,7 +71,7 @@ export class AdjustableClock implements ClusterClock {
   }
 
   /** The same clock with timers, for the page's own part in the cluster. */
-  get clock(): Clock & Pick<ScaledClock, 'nextWork'> {
+  get clock(): Clock {
     return this.#clock;
   }
 

@@ -27,7 +27,7 @@ export interface NodeHostOptions {
 }
 
 export interface NodeHost extends ThreadHost {
-  /** The ms of cluster time until the next timer that is not a heartbeat. */
+  /** The ms of cluster time until the next timer of a process that is not a heartbeat. */
   nextWork(): number;
 }
 
@@ -97,7 +97,7 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
     },
     nextWork() {
       const running = [...alive.values()].flatMap(({ clock, faults }) => (faults.frozen ? [] : clock));
-      return Math.min(...[clock.clock, ...running].map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
+      return Math.min(...running.map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
     },
     close() {
       release();
