@@ -46,7 +46,7 @@ export const injectedErrors = {
   504: () => newTimeout(message),
 } satisfies Record<number, (info: RequestInfo) => ApiError>;
 
-export type ErrorCode = keyof typeof injectedErrors;
+type ErrorCode = keyof typeof injectedErrors;
 
 /** The error to respond with instead of serving the request. Undefined if it is to be served. */
 export function errorOf(fault: RequestFault, info: RequestInfo): ApiError | undefined {

@@ -90,6 +90,15 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
     expect((await jane.fetch('/api/v1/pods')).status).toBe(200);
   });
 
+  test('request faults affect only the user that they name', async () => {
+    const cluster = await start({ time, nodes: 0 });
+    const controller = cluster.addUser('controller');
+    await cluster.faults.setRequests('controller', [{ fault: 'lostResponse' }]);
+    await lines(cluster, 'create configmap a');
+    expect((await controller.kubectl('create configmap b')).stderr).toContain('Unable to connect to the server: EOF');
+    expect(await lines(controller, 'get configmap b -o name')).toEqual(['configmap/b']);
+  });
+
   test('etcd keeps its data when it is killed', async () => {
     const cluster = await start({ time, nodes: 0 });
     await lines(cluster, 'create configmap before');
@@ -171,6 +180,13 @@ describe.each(['real', 'fake'])('virtual time under %s timers', (timers) => {
     await cluster.clock.fastForward(48 * hour);
     const completions = await column(cluster, 'jobs', '.status.completionTime');
     expect(completions.map((time) => time.slice(0, 16))).toEqual(['2026-01-01T03:00', '2026-01-02T03:00']);
+  });
+
+  test('notices a kubelet whose requests fail during a fast-forward', async () => {
+    const cluster = await startVirtual();
+    await cluster.faults.setRequests('system:node:node-1', [{ fault: 'error', code: 503 }]);
+    await cluster.clock.fastForward(2 * minute);
+    expect(await lines(cluster, 'get node node-1 --no-headers')).toEqual([expect.stringContaining('NotReady')]);
   });
 
   test("evicts a lost node's pods after five minutes", async () => {

@@ -87,7 +87,16 @@ export interface AssembledCluster<Program, H extends Host<Program> = Host<Progra
 }
 
 /** The others learn of these only from missed heartbeats. */
-const silencingFaults: ProcessIntent['type'][] = ['killed', 'failed', 'cut', 'frozen', 'diskFull', 'latency', 'loss'];
+const silencingFaults: ProcessIntent['type'][] = [
+  'killed',
+  'failed',
+  'cut',
+  'frozen',
+  'diskFull',
+  'latency',
+  'loss',
+  'requestFault',
+];
 
 /** Starts nothing: call `boot` or `launch`. */
 export function assembleCluster<Program, H extends Host<Program>>(

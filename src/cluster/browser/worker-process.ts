@@ -18,7 +18,7 @@ import type {
   Progress,
   StartProcess,
 } from '../processes/process.ts';
-import { createRequestFaults, type SetRequestRules } from '../processes/request-faults.ts';
+import type { RequestFaults, SetRequestRules } from '../processes/request-faults.ts';
 
 export interface WorkerProcess {
   /** Starts the process; resolves when it serves. */
@@ -43,8 +43,8 @@ export interface WorkerProcess {
   stop(): Promise<void>;
 }
 
-/** Makes this worker a process of the cluster. */
-export function runProcess(startProcess: StartProcess): void {
+/** Makes this worker a process of the cluster. An API server passes `faults`. */
+export function runProcess(startProcess: StartProcess, faults?: RequestFaults): void {
   let running: ClusterProcess | undefined;
   let paused = false;
   let dockerFaults: DockerFaults | undefined;
@@ -52,12 +52,11 @@ export function runProcess(startProcess: StartProcess): void {
   const onPowerOff = (registered: typeof powerOff) => {
     powerOff = registered;
   };
-  const { requestFaults, setRequestRules } = createRequestFaults();
   const api: WorkerProcess = {
     async start(workerInit, plan, control, progress, openEmulator, supervisor, log, egress) {
       lockDisk(workerInit.disk);
       const env = createWorkerEnv(workerInit, control, (name) => pausableDisk(openIndexedDbDisk(name), name));
-      const host = { openEmulator, supervisor, log, egress, onPowerOff, requestFaults };
+      const host = { openEmulator, supervisor, log, egress, onPowerOff, requestFaults: faults?.requestFaults };
       running = await startProcess(env, plan, progress, host);
       // as any uncaught error of a worker this reaches the page, which ends the process
       void running.failed?.then(reportError);
@@ -81,7 +80,7 @@ export function runProcess(startProcess: StartProcess): void {
       dockerFaults = faults;
       running?.setDockerFaults?.(faults);
     },
-    setRequestRules,
+    setRequestRules: async (rules, claim) => faults?.setRequestRules(rules, claim),
     powerOff: () => powerOff(),
     async stop() {
       await running?.stop();

@@ -55,7 +55,7 @@ export interface ProcessHost {
   /** For an API server whose etcd is in the same thread. */
   connectEtcd?: ConnectEtcd | undefined;
   /** For an API server: the current policy for injected faults, if there is one. */
-  requestFaults?(): RequestFaultPolicy | undefined;
+  requestFaults?: (() => RequestFaultPolicy | undefined) | undefined;
   /** For a control-plane node. */
   supervisor?: NodeSupervisor | undefined;
   /** For a static pod's process: writes to the container's log, or to the audit log. */

@@ -7,10 +7,12 @@ import { loadModule } from '../../env/load-module.ts';
 /** Replaces the rules. */
 export type SetRequestRules = (rules: readonly ActiveRule[], claim: ClaimFault) => Promise<void>;
 
-export function createRequestFaults(): {
+export interface RequestFaults {
   requestFaults(): RequestFaultPolicy | undefined;
   setRequestRules: SetRequestRules;
-} {
+}
+
+export function createRequestFaults(): RequestFaults {
   let policy: RulePolicy | undefined;
   return {
     requestFaults: () => policy,

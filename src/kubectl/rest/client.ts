@@ -4,6 +4,7 @@
 import { CliError, PlainError } from '../../command/errors.ts';
 import { timeoutSignal } from '../../env/clock.ts';
 import { loadModule } from '../../env/load-module.ts';
+import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
 import { type Status, StatusError } from '../cli/errors.ts';
 import type { KubectlIo } from '../io.ts';
 import type { KubeObject } from '../object.ts';
@@ -107,6 +108,7 @@ export class ApiClient {
       response = await transport.fetch(withQuery(path, options.query), init);
     } catch (error) {
       if (signal?.aborted || error instanceof CliError) throw error;
+      if (error instanceof ResponseLostError) throw new PlainError('Unable to connect to the server: EOF');
       const host = this.#server.replace(/^https?:\/\//, '');
       throw new PlainError(
         `The connection to the server ${host} was refused - did you specify the right host or port?`,
