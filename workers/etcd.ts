@@ -2,5 +2,6 @@
 
 import { runProcess } from '../src/cluster/browser/worker-process.ts';
 import { etcdProcess } from '../src/cluster/processes/etcd.ts';
+import { openProcessDisk } from '../src/env/worker/process-disk.ts';
 
-runProcess(etcdProcess());
+runProcess(etcdProcess(), { openDisk: openProcessDisk });

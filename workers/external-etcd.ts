@@ -2,5 +2,6 @@
 
 import { runProcess } from '../src/cluster/browser/worker-process.ts';
 import { startExternalEtcd } from '../src/cluster/processes/external-etcd.ts';
+import { openProcessDisk } from '../src/env/worker/process-disk.ts';
 
-runProcess(startExternalEtcd);
+runProcess(startExternalEtcd, { openDisk: openProcessDisk });

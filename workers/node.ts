@@ -2,5 +2,6 @@
 
 import { runProcess } from '../src/cluster/browser/worker-process.ts';
 import { startLinuxNode } from '../src/cluster/processes/linux-node.ts';
+import { openProcessDisk } from '../src/env/worker/process-disk.ts';
 
-runProcess(startLinuxNode);
+runProcess(startLinuxNode, { openDisk: openProcessDisk });

@@ -4,8 +4,9 @@ import * as Comlink from 'comlink';
 import { currentData } from '../src/cluster/static-control-plane/data-directory.ts';
 import type { DiskNames, RecoveryWorker } from '../src/cluster/storage/etcd/recover-etcd.ts';
 import type { Disk } from '../src/env/disk.ts';
+import { lockDisk, waitForDiskLocks } from '../src/env/worker/disk-locks.ts';
 import { pausableDisk } from '../src/env/worker/disk-pause.ts';
-import { lockDisk, openIndexedDbDisk, waitForDiskLocks } from '../src/env/worker/indexeddb-disk.ts';
+import { openIndexedDbDisk } from '../src/env/worker/indexeddb-disk.ts';
 import { planRecovery } from '../src/etcd/server/recovery.ts';
 
 async function open(disks: DiskNames) {

@@ -1,10 +1,11 @@
 // A worker's Comlink interface: start, inspect, pause and stop. All other traffic uses the process's own ports.
 
 import * as Comlink from 'comlink';
+import { type Disk, interceptDisk } from '../../env/disk.ts';
 import type { Json } from '../../env/env.ts';
+import { nullDisk } from '../../env/null-disk.ts';
 import type { ToPage, WorkerInit } from '../../env/worker/control.ts';
-import { pausableDisk } from '../../env/worker/disk-pause.ts';
-import { lockDisk, openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
+import { lockDisk } from '../../env/worker/disk-locks.ts';
 import { createWorkerEnv } from '../../env/worker/worker-env.ts';
 import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
 import type { Underlay } from '../../network/underlay.ts';
@@ -43,8 +44,17 @@ export interface WorkerProcess {
   stop(): Promise<void>;
 }
 
-/** Makes this worker a process of the cluster. An API server passes `faults`. */
-export function runProcess(startProcess: StartProcess, faults?: RequestFaults): void {
+/** What only some workers need, and therefore bundle. */
+interface Facilities {
+  openDisk?: (name: string) => Disk;
+  /** For an API server. */
+  faults?: RequestFaults;
+}
+
+const noDisk = (name: string) => interceptDisk(nullDisk(), () => Promise.reject(new Error(`there is no disk ${name}`)));
+
+/** Makes this worker a process of the cluster. */
+export function runProcess(startProcess: StartProcess, { openDisk = noDisk, faults }: Facilities = {}): void {
   let running: ClusterProcess | undefined;
   let paused = false;
   let dockerFaults: DockerFaults | undefined;
@@ -55,7 +65,7 @@ export function runProcess(startProcess: StartProcess, faults?: RequestFaults): 
   const api: WorkerProcess = {
     async start(workerInit, plan, control, progress, openEmulator, supervisor, log, egress) {
       lockDisk(workerInit.disk);
-      const env = createWorkerEnv(workerInit, control, (name) => pausableDisk(openIndexedDbDisk(name), name));
+      const env = createWorkerEnv(workerInit, control, openDisk);
       const host = { openEmulator, supervisor, log, egress, onPowerOff, requestFaults: faults?.requestFaults };
       running = await startProcess(env, plan, progress, host);
       // as any uncaught error of a worker this reaches the page, which ends the process

@@ -5,6 +5,7 @@ import { deleteDB } from 'idb';
 import type { Disk, Log } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
 import { hasDatabase } from '../indexeddb-connection.ts';
+import { waitForDiskLocks } from './disk-locks.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
 import { journalLock, journalsOf, ownerOfJournal, removeJournals, withJournal } from './journal.ts';
@@ -32,24 +33,6 @@ export async function readIndexedDbDisk(name: string): Promise<Pick<Disk, 'get' 
     put: refuse,
     delete: refuse,
   };
-}
-
-/** Marks the disk as in use until this thread ends, which may be a while after it is terminated. */
-export function lockDisk(name: string): void {
-  void navigator.locks.request(`disk ${name}`, () => new Promise(() => {}));
-}
-
-async function heldDiskLocks(prefix = ''): Promise<string[]> {
-  const { held = [] } = await navigator.locks.query();
-  return held.flatMap(({ name }) => (name?.startsWith(`disk ${prefix}`) ? [name] : []));
-}
-
-export const isAnyDiskLocked = async (): Promise<boolean> => (await heldDiskLocks()).length > 0;
-
-/** Resolves when every thread that held one of these disks has ended. */
-export async function waitForDiskLocks(prefix: string): Promise<void> {
-  const names = await heldDiskLocks(prefix);
-  await Promise.all(names.map((name) => navigator.locks.request(name, () => {})));
 }
 
 /** Deletes the disks whose names start with `prefix` but not with any of `except`, once their processes have ended. */

@@ -8,8 +8,9 @@
 // Invariant: the root is removed only when it is empty, so an interrupted repair loses nothing.
 
 import { hasDatabase } from '../indexeddb-connection.ts';
+import { isAnyDiskLocked } from './disk-locks.ts';
 import { Reconnecting } from './indexeddb-database.ts';
-import { isAnyDiskLocked, journalFolder } from './indexeddb-disk.ts';
+import { journalFolder } from './indexeddb-disk.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
 import { detachJournal, journalLock, ownerOfJournal } from './journal.ts';
 
