@@ -258,6 +258,11 @@ export interface Cluster {
   /** A process's internal state (for etcd: role, term, leader, indexes, peers), if it reports any. */
   inspect(process: string): Promise<Json | undefined>;
   /**
+   * The cluster ms until each of the processes' timers that is not a heartbeat. Missing where `fetchEtcd` is. May not
+   * settle if a process is killed meanwhile.
+   */
+  pendingWork?(): Promise<number[]>;
+  /**
    * Reads and steps a built-in etcd member's Raft state, whatever its faults. A cluster in another tab only reads.
    * Does not settle if the member is killed meanwhile.
    */

@@ -93,6 +93,12 @@ export class ScaledClock implements Clock {
     return due === undefined ? undefined : Math.max(0, due - this.#monotonic());
   }
 
+  /** The ms until each of its timers that is not a heartbeat. */
+  pendingWork(): number[] {
+    const now = this.#monotonic();
+    return this.#timers.workDue().map((due) => due - now);
+  }
+
   after(milliseconds: number, callback: () => void): Cancel {
     return this.#add(milliseconds, callback, 'work');
   }

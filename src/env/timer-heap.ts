@@ -29,9 +29,9 @@ export class TimerHeap {
     return this.#work.head?.due;
   }
 
-  /** Due time of the last timer that is not a heartbeat and is due by `end`, or undefined. */
-  lastWorkDue(end: number): number | undefined {
-    return this.#work.lastDue(end);
+  /** Due times of the timers that are not heartbeats, in no order. */
+  workDue(): number[] {
+    return this.#work.due();
   }
 
   add(due: number, callback: () => void, kind: TimerKind = 'work'): Cancel {
@@ -68,9 +68,8 @@ class Heap {
     return this.#timers[0];
   }
 
-  lastDue(end: number): number | undefined {
-    const pending = this.#timers.filter(({ due, callback }) => callback && due <= end);
-    return pending.sort(compare).at(-1)?.due;
+  due(): number[] {
+    return this.#timers.filter(({ callback }) => callback).map(({ due }) => due);
   }
 
   postpone(milliseconds: number): void {

@@ -182,6 +182,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
     processes,
     onProcesses,
     inspect: async (name) => (table.status(name)?.state === 'running' ? table.run(name)?.inspect() : undefined),
+    pendingWork: () => host.pendingWork(),
     debugRaft: async (member: string, request: RaftRequest) => table.run(member)?.debugRaft(request),
     boot() {
       for (const { name } of processes()) if (!nodeOfProcess(config, name)) void table.start(name);

@@ -27,6 +27,7 @@ export interface Host<Program> {
   spawn(process: ProcessSpec<Program>): HostedProcess;
   setCut(a: string, b: string, cut: boolean): void;
   setFaults(name: string, faults: ProcessFaults): void;
+  pendingWork(): Promise<number[]>;
   /** Called after every process has been killed. */
   close(): void;
 }

@@ -24,6 +24,7 @@ import type { WorkerProcess } from './worker-process.ts';
 
 interface Threads {
   remote: Comlink.Remote<WorkerProcess>;
+  pendingWork(): Promise<number[]>;
   /** The thread of a node's emulator. */
   emulator?: Worker;
   isFrozen?: boolean | undefined;
@@ -96,12 +97,16 @@ export class WorkerHost implements Host<SpawnWorker> {
     this.#releaseNodes();
   }
 
+  async pendingWork(): Promise<number[]> {
+    return (await Promise.all([...this.#alive.values()].map(({ pendingWork }) => pendingWork()))).flat();
+  }
+
   spawn({ name, role, program, faults, isRestart, seed, fail }: ProcessSpec<SpawnWorker>): HostedProcess {
     const worker = program(name);
     const remote = Comlink.wrap<WorkerProcess>(worker);
     // Read once, because each property access creates a proxy that Comlink keeps track of.
-    const { inspect, debugRaft } = remote;
-    const threads: Threads = { remote, isFrozen: faults.frozen };
+    const { inspect, debugRaft, pendingWork } = remote;
+    const threads: Threads = { remote, pendingWork, isFrozen: faults.frozen };
     this.#alive.set(name, threads);
     worker.onerror = ({ message }) =>
       fail(message?.replace(/^(Uncaught )?Error: /, '') || `The worker could not be loaded. ${reloadAdvice}`);

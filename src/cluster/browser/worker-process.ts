@@ -4,6 +4,7 @@ import * as Comlink from 'comlink';
 import { type Disk, interceptDisk } from '../../env/disk.ts';
 import type { Json } from '../../env/env.ts';
 import { nullDisk } from '../../env/null-disk.ts';
+import type { ScaledClock } from '../../env/scaled-clock.ts';
 import type { ToPage, WorkerInit } from '../../env/worker/control.ts';
 import { lockDisk } from '../../env/worker/disk-locks.ts';
 import { createWorkerEnv } from '../../env/worker/worker-env.ts';
@@ -35,6 +36,7 @@ export interface WorkerProcess {
   ): Promise<{ runtime?: MachineKind }>;
   inspect(): Promise<Json | undefined>;
   debugRaft(request: RaftRequest): Promise<RaftStatus | undefined>;
+  pendingWork(): number[];
   setPaused(paused: boolean): void;
   setUnderlay(underlay: Underlay): void;
   setDockerFaults(faults: DockerFaults): void;
@@ -56,6 +58,7 @@ const noDisk = (name: string) => interceptDisk(nullDisk(), () => Promise.reject(
 /** Makes this worker a process of the cluster. */
 export function runProcess(startProcess: StartProcess, { openDisk = noDisk, faults }: Facilities = {}): void {
   let running: ClusterProcess | undefined;
+  let clock: ScaledClock | undefined;
   let paused = false;
   let dockerFaults: DockerFaults | undefined;
   let powerOff = async () => {};
@@ -66,6 +69,7 @@ export function runProcess(startProcess: StartProcess, { openDisk = noDisk, faul
     async start(workerInit, plan, control, progress, openEmulator, supervisor, log, egress) {
       lockDisk(workerInit.disk);
       const env = createWorkerEnv(workerInit, control, openDisk);
+      clock = env.clock;
       const host = { openEmulator, supervisor, log, egress, onPowerOff, requestFaults: faults?.requestFaults };
       running = await startProcess(env, plan, progress, host);
       // as any uncaught error of a worker this reaches the page, which ends the process
@@ -81,6 +85,7 @@ export function runProcess(startProcess: StartProcess, { openDisk = noDisk, faul
     async debugRaft(request) {
       return running?.debugRaft?.(request);
     },
+    pendingWork: () => clock?.pendingWork() ?? [],
     setPaused(value) {
       paused = value;
       running?.setPaused?.(value);

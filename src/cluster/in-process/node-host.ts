@@ -99,6 +99,7 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       const running = [...alive.values()].flatMap(({ clock, faults }) => (faults.frozen ? [] : clock));
       return Math.min(...running.map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
     },
+    pendingWork: async () => [...alive.values()].flatMap((process) => process.clock.pendingWork()),
     close() {
       release();
       clock.close();

@@ -89,6 +89,7 @@ export const simulatedHost =
         simulation.setFaults(name, faults);
         calls?.setFaults(name, faults);
       },
+      pendingWork: async () => simulation.pendingWork(),
       close: release,
     };
     return host;

@@ -65,6 +65,8 @@ export interface IdleOptions {
   limit: number;
   /** Ends the run early. It is checked after every event. */
   until?: (() => boolean) | undefined;
+  /** False if nobody compares a Lease with the date, as no component does. Stretches are then skipped to their end. */
+  catchesUp?: boolean | undefined;
 }
 
 /** The end of an idle stretch is not skipped. Every Lease is renewed in this time, and so has not expired by its date. */
@@ -294,28 +296,28 @@ export class Simulation {
    * Runs until no timer but heartbeats, and no delivery, is due within the horizon. It skips as `fastForward` does, and
    * takes no virtual time if the simulation is idle already. False if the limit passes or `until` holds first.
    */
-  async runUntilIdle({ horizon = Number.POSITIVE_INFINITY, limit, until }: IdleOptions): Promise<boolean> {
+  async runUntilIdle(options: IdleOptions): Promise<boolean> {
+    const { horizon = Number.POSITIVE_INFINITY, limit, until, catchesUp } = options;
     const end = this.#now + limit;
     const isIdle = () => {
       const due = this.#events.nextWorkDue;
       return due === undefined || due > this.#now + horizon;
     };
     await this.#settle();
-    await this.#runSkipping(() => isIdle() || until?.() === true, end);
+    await this.#runSkipping(() => isIdle() || until?.() === true, end, catchesUp);
     return isIdle();
   }
 
-  /** The ms until all the work that is now due within `horizon` ms has begun. */
-  lastWork(horizon: number): number {
-    return (this.#events.lastWorkDue(this.#now + horizon) ?? this.#now) - this.#now;
+  /** The ms until each delivery, and each timer that is not a heartbeat. */
+  pendingWork(): number[] {
+    return this.#events.workDue().map((due) => due - this.#now);
   }
 
-  async #runSkipping(isDone: () => boolean, end: number): Promise<void> {
+  async #runSkipping(isDone: () => boolean, end: number, catchesUp = true): Promise<void> {
     while (!isDone()) {
       const idleMs = Math.min(this.#events.nextWorkDue ?? end, end) - this.#now;
-      const skipMs = Math.floor(idleMs - catchUpMs);
       // A paused cluster has no heartbeats to skip.
-      if (skipMs > 0 && !this.#paused) this.#skip(skipMs);
+      if (idleMs >= catchUpMs + 1 && !this.#paused) this.#skip(Math.floor(catchesUp ? idleMs - catchUpMs : idleMs));
       const due = this.#events.nextDue;
       if (due === undefined || due > end) {
         this.#now = end;

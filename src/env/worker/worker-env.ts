@@ -20,7 +20,11 @@ import { batchTrace } from './trace-batches.ts';
 const recordsPerCollection = 300;
 
 /** Builds the Env of this worker's process. `control` is its port to the page's switchboard. */
-export function createWorkerEnv(workerInit: WorkerInit, control: MessagePort, openDisk: (name: string) => Disk): Env {
+export function createWorkerEnv(
+  workerInit: WorkerInit,
+  control: MessagePort,
+  openDisk: (name: string) => Disk,
+): Env & { clock: ScaledClock } {
   const post = (message: ToPage) => control.postMessage(message);
   const onTick = followTicks((sample) => post({ type: 'cpu', sample }));
   if (workerInit.tick) onTick(workerInit.tick);

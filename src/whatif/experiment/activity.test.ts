@@ -22,16 +22,12 @@ it('follows a rollout beyond the horizon while pods start, but not an endless cy
   const activity = new Activity({
     now: () => now,
     losses: { nodes: new Set(), controlPlane: 'none' },
-    nodes: [],
     pods: [healthyPod(), healthyPod()],
-    minReadySecondsOf: () => 0,
-    isDraining: () => false,
-    awaitsQuota: () => false,
   });
   function continuesAfterNextPod(): boolean {
     now += 0.9 * horizonMs;
     activity.podChanged(healthyPod());
-    return activity.deadline() > now;
+    return activity.quiescence.deadline([]) > now;
   }
   expect(Array.from({ length: 6 }, continuesAfterNextPod)).toEqual([true, true, true, true, true, false]);
 });

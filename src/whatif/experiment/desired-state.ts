@@ -17,7 +17,6 @@ type Pods = readonly Readonly<TrackedPod>[];
 
 interface Expectation {
   name: ObjectName;
-  minReadySeconds: number;
   /** It had all its pods before the disruption. */
   wasComplete: boolean;
   /** The healthy pods that it must have in the end. */
@@ -52,15 +51,10 @@ export class DesiredState {
       const isKept = ({ pod }: Pods[number]) => name.kind !== 'DaemonSet' || !lostNodes.has(pod.spec.nodeName ?? '');
       this.#expectations.set(key, {
         name,
-        minReadySeconds: object?.spec?.minReadySeconds ?? 0,
         wasComplete: healthy.length >= desired,
         pods: disruptions.length === 0 ? desired : Math.min(desired, healthy.filter(isKept).length),
       });
     }
-  }
-
-  minReadySecondsOf(workload: string): number {
-    return this.#expectations.get(workload)?.minReadySeconds ?? 0;
   }
 
   /** The keys of the workloads that are stuck if nothing changes any more. */
@@ -70,13 +64,6 @@ export class DesiredState {
     for (const [key, expectation] of this.#expectations)
       if (this.#isStuck(key, expectation, podsByWorkload.get(key) ?? [])) stuck.add(key);
     return stuck;
-  }
-
-  /** The namespaces of the stuck workloads whose pods are all healthy, so that the others were never created. */
-  namespacesWithMissingPods(): Set<string | undefined> {
-    const podsByWorkload = this.#activePods();
-    const lacking = [...this.stuck()].filter((key) => (podsByWorkload.get(key) ?? []).every(isHealthy));
-    return new Set(lacking.map((key) => this.#expectations.get(key)?.name.namespace));
   }
 
   #isStuck(key: string, expectation: Expectation, pods: Pods): boolean {

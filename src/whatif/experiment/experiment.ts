@@ -1,7 +1,7 @@
 // Runs one experiment on a world: disrupts it, follows it until nothing more can happen, and judges each column.
 
-import type { EndpointSlice, Node, Pod, ReplicaSet } from '../../api/generated/types.ts';
-import { endpointSlices, nodes, pods, replicaSets, resourceQuotas, services } from '../../client/index.ts';
+import type { EndpointSlice, Pod, ReplicaSet } from '../../api/generated/types.ts';
+import { endpointSlices, nodes, pods, replicaSets, services } from '../../client/index.ts';
 import { findCauses } from '../causes/find-causes.ts';
 import { recordHistory } from '../causes/history.ts';
 import type { Disruption, Outcome } from '../report.ts';
@@ -9,7 +9,7 @@ import { keyOf, type ObjectName, type Scenario } from '../scenario.ts';
 import type { World, WorldChange } from '../simulation/world.ts';
 import { Activity } from './activity.ts';
 import { DesiredState } from './desired-state.ts';
-import { type Injection, injectDisruptions } from './disrupt.ts';
+import { injectDisruptions } from './disrupt.ts';
 import { lossesOf } from './losses.ts';
 import { Meter, type TrackedPod } from './meter.ts';
 import type { Measurement } from './timeline.ts';
@@ -24,7 +24,7 @@ export async function runExperiment(
   const lostNodes = lossesOf(disruptions, scenario.nodes).nodes;
   const desired = new DesiredState(world, meter, scenario.workloads, disruptions, lostNodes);
   const recording = recordHistory(world);
-  const unevicted = disruptions.length > 0 ? await disrupt(world, scenario, disruptions, meter, desired) : [];
+  const unevicted = disruptions.length > 0 ? await disrupt(world, scenario, disruptions, meter) : [];
   const history = recording.finish();
 
   const stuck = new Set([...desired.stuck(), ...unevicted.map(({ workload }) => workload)]);
@@ -67,37 +67,20 @@ async function disrupt(
   scenario: Scenario,
   disruptions: readonly Disruption[],
   meter: Meter,
-  desired: DesiredState,
 ): Promise<Readonly<TrackedPod>[]> {
   const { simulation } = world;
   const losses = lossesOf(disruptions, scenario.nodes);
-  const activity = new Activity({
-    now: () => simulation.now(),
-    losses,
-    nodes: world.all(nodes),
-    pods: meter.pods.values(),
-    minReadySecondsOf: (workload) => desired.minReadySecondsOf(workload),
-    isDraining: () => injection.isDraining(),
-    awaitsQuota() {
-      const quotas = world.all(resourceQuotas);
-      const namespaces = quotas.length > 0 ? desired.namespacesWithMissingPods() : undefined;
-      return quotas.some(({ metadata }) => namespaces?.has(metadata.namespace));
-    },
-  });
+  const activity = new Activity({ now: () => simulation.now(), losses, pods: meter.pods.values() });
   const unsubscribe = world.onChange((change) => follow(change, world, meter, activity));
   const drained = disruptions.flatMap((each) => (each.type === 'drainNode' ? each.node : []));
   meter.setNodes(losses.nodes, new Set(drained));
-  const injection: Injection = injectDisruptions(world, disruptions, { nodes: scenario.nodes });
+  const injection = injectDisruptions(world, disruptions, { nodes: scenario.nodes });
   let hasFailed = false;
   injection.done.catch(() => {
     hasFailed = true;
   });
 
-  for (let deadline = activity.deadline(); deadline > simulation.now(); deadline = activity.deadline()) {
-    const seen = activity.changes;
-    await simulation.runUntil(() => hasFailed || activity.changes !== seen, deadline - simulation.now());
-    if (hasFailed) await injection.done;
-  }
+  if (!(await activity.quiescence.run(simulation, () => hasFailed))) await injection.done;
   unsubscribe();
   // Otherwise a disruption that never happened would be reported as harmless.
   if (injection.isSubmitting()) throw new Error('the simulated API server did not respond to a disruption');
@@ -131,12 +114,7 @@ function follow(change: WorldChange, world: World, meter: Meter, activity: Activ
     case 'EndpointSlice':
       meter.setSlice(object as EndpointSlice, deleted);
       break;
-    case 'Node':
-      activity.nodeChanged(object as Node);
-      break;
-    case 'PersistentVolumeClaim':
-    case 'VolumeAttachment':
-      activity.volumeChanged();
-      break;
+    default:
+      activity.objectChanged(kind, object.metadata.name);
   }
 }

@@ -10,7 +10,7 @@ import { emptySnapshot } from './empty-world.ts';
 import { rewindFailingContainers } from './failing-containers.ts';
 import { nodeRotation } from './node-rotation.ts';
 import { Placer } from './placement.ts';
-import { settle, staysHealthy } from './settle.ts';
+import { settle } from './settle.ts';
 import { isApiObject, SimulatedWorld, type Snapshot } from './simulated-world.ts';
 import type { World } from './world.ts';
 
@@ -21,8 +21,6 @@ export interface Baseline {
 }
 
 const registrationMs = 500;
-/** For the statuses that follow the pods', such as those of EndpointSlices and PodDisruptionBudgets. */
-const propagationMs = 2000;
 /** Half the interval between a node's heartbeats, so that its loss is noticed after the average time. */
 const warmUpMs = 5000;
 
@@ -77,10 +75,9 @@ async function deploy(world: SimulatedWorld, scenario: Scenario, seed: number): 
   await createObjects(world, scenario, seed);
   if (keepsPlacement) {
     const placer = new Placer(world, scenario.workloads);
-    await settle(world, scenario, () => simulation.finish(placer.bindPods()).then(() => placer.isDone));
+    await settle(world, () => simulation.finish(placer.bindPods()).then(() => placer.isDone));
     await world.start('kube-scheduler');
   }
 
-  await settle(world, scenario, () => staysHealthy(world));
-  await simulation.run(propagationMs);
+  await settle(world);
 }

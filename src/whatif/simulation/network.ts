@@ -8,10 +8,14 @@ import { bufferedResponse } from '../../lib/http/buffered-http.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 
 /**
- * A controller replaces a pod that its kubelet rejects at once, and for ever. After this many, each further pod is
+ * A controller replaces a pod that its kubelet rejects at once, and for ever. After so many, each further pod is
  * delayed, so that an experiment does not create thousands.
  */
-const throttle = { failedPods: 3, latencyMs: 5000 };
+const throttles = [
+  // Just below a request's timeout.
+  { failedPods: 15, latencyMs: 29_000 },
+  { failedPods: 3, latencyMs: 5000 },
+];
 const eventsPath = /\/namespaces\/[^/]+\/events(\/|$)/;
 
 export class WorldNetwork {
@@ -26,7 +30,8 @@ export class WorldNetwork {
         if ((init.method ?? 'GET') === 'GET') return network.fetch(input, init);
         const url = String(input);
         if (eventsPath.test(url)) return Promise.resolve(bufferedResponse('{}', { headers: {} }));
-        if (!this.#isThrottled(url, init)) return network.fetch(input, init);
+        const throttle = this.#throttleOf(url, init);
+        if (!throttle) return network.fetch(input, init);
         return new Promise((resolve) => clock.after(throttle.latencyMs, () => resolve(network.fetch(input, init))));
       },
     };
@@ -37,9 +42,10 @@ export class WorldNetwork {
     if (controller) getOrInsert(this.#failedPods, controller.uid, () => new Set()).add(metadata.uid ?? '');
   }
 
-  #isThrottled(url: string, { method, body }: RequestInit): boolean {
-    if (this.#failedPods.size === 0 || method !== 'POST' || !url.endsWith('/pods')) return false;
+  #throttleOf(url: string, { method, body }: RequestInit): { latencyMs: number } | undefined {
+    if (this.#failedPods.size === 0 || method !== 'POST' || !url.endsWith('/pods')) return undefined;
     const controller = getControllerOf((JSON.parse(String(body)) as Pod).metadata);
-    return (this.#failedPods.get(controller?.uid ?? '')?.size ?? 0) >= throttle.failedPods;
+    const failed = this.#failedPods.get(controller?.uid ?? '')?.size ?? 0;
+    return throttles.find(({ failedPods }) => failed >= failedPods);
   }
 }

@@ -21,6 +21,9 @@ function adaptPodSpec(spec: PodSpec): void {
   // No simulated container reads its token, and signing one costs more than starting the pod.
   spec.automountServiceAccountToken = false;
 
+  // It would end a bare pod in every experiment, whatever the disruption.
+  delete spec.activeDeadlineSeconds;
+
   // Without a type, the path is not checked.
   for (const { hostPath } of spec.volumes ?? []) delete hostPath?.type;
 

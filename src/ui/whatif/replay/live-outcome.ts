@@ -11,11 +11,11 @@ import { monotonic } from '../../../lib/async/date-steps.ts';
 import { Meter, type Snapshot } from '../../../whatif/experiment/meter.ts';
 import type { Measurement } from '../../../whatif/experiment/timeline.ts';
 import { keyOf } from '../../../whatif/scenario.ts';
-import { type Commands, LiveActivity } from './live-activity.ts';
+import { type Commands, LiveActivity, type PendingWork } from './live-activity.ts';
 import type { ReplayPlan } from './plan.ts';
 import { nodeProcesses, servingOn, servingTime } from './serving-pods.ts';
 
-type Target = Pick<Cluster, 'clock' | 'config' | 'fetch' | 'inspect' | 'processes' | 'trace'>;
+type Target = Pick<Cluster, 'clock' | 'config' | 'fetch' | 'inspect' | 'pendingWork' | 'processes' | 'trace'>;
 type Objects = Pick<Snapshot, 'nodes' | 'pods' | 'replicaSets' | 'endpointSlices'>;
 
 export interface LiveState {
@@ -44,7 +44,6 @@ const justStartedMs = 1500;
 /** How much later than its `servingTime` a pod may be seen to serve. */
 const servingMarginMs = 3000;
 const measuredKinds = ['Pod', 'EndpointSlice', 'Node'];
-const volumeKinds = ['PersistentVolumeClaim', 'VolumeAttachment'];
 
 export class LiveOutcome {
   readonly #cluster: Target;
@@ -55,7 +54,7 @@ export class LiveOutcome {
   readonly #serving = new Map<string, string[]>();
   #objects: Objects = { nodes: [], pods: [], replicaSets: [], endpointSlices: [] };
   #isStale = false;
-  #hasVolumeChanged = false;
+  #written: { kind: string; name: string }[] = [];
   #servingChanges = 0;
   #lastStart: { pod: string; time: number } | undefined;
 
@@ -79,9 +78,9 @@ export class LiveOutcome {
     const plan = this.#plan;
     const { object, workloads } = plan;
     const unsubscribe = this.#cluster.trace.subscribe((events) => {
-      const kinds = events.filter(({ gate }) => gate === 'committed').map(({ subject }) => subject?.kind ?? '');
-      this.#isStale ||= kinds.some((kind) => measuredKinds.includes(kind));
-      this.#hasVolumeChanged ||= kinds.some((kind) => volumeKinds.includes(kind));
+      const written = events.flatMap(({ gate, subject }) => (gate === 'committed' && subject ? subject : []));
+      this.#isStale ||= written.some(({ kind }) => measuredKinds.includes(kind));
+      this.#written.push(...written);
     });
     signal.addEventListener('abort', unsubscribe);
     const serviceList = await this.#client.list(services, object.namespace, { signal });
@@ -92,15 +91,15 @@ export class LiveOutcome {
     const startTime = this.#now();
     const meter = new Meter(columns, before, () => this.#now());
     const now = () => this.#cluster.clock.now();
-    const activity = new LiveActivity({ plan, meter, nodes: before.nodes, now, commands });
+    const activity = new LiveActivity({ plan, meter, now, commands });
     const follow = async () => {
       while (!signal.aborted) {
         report(this.#stateOf(meter, activity, startTime));
         await sleep(this.#timers, sampleIntervalMs, signal);
+        // Read first, so that the sample has the effects of any work that ends meanwhile.
+        const work = await this.#pendingWork();
         await this.#sample(meter, signal);
-        activity.update(this.#objects.nodes);
-        if (this.#hasVolumeChanged) activity.volumeChanged();
-        this.#hasVolumeChanged = false;
+        activity.update(this.#written.splice(0), work);
       }
     };
     follow().catch((error) => {
@@ -174,6 +173,13 @@ export class LiveOutcome {
     });
     await Promise.all(reads);
     return new Set([...this.#serving.values()].flat());
+  }
+
+  async #pendingWork(): Promise<PendingWork> {
+    const request = this.#cluster.pendingWork?.();
+    const timers = request && (await this.#inTime(request, responseTimeoutMs));
+    // A component that is held at a gate has work, but no timer.
+    return { timers: timers ?? [], mayHaveMore: !timers || this.#cluster.clock.paused };
   }
 
   /** Undefined if the request fails or takes too long. */

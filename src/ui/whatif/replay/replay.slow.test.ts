@@ -87,7 +87,9 @@ async function replay(planned: ReplayPlan, seconds: number) {
     states.push(state);
     if (state.isFinished) finishedAt ??= state;
   }
-  await simulation.finish(new LiveOutcome(cluster, planned, simulation).start(signal, report, () => injection));
+  await simulation.finish(
+    new LiveOutcome(cluster, planned, simulation.heartbeats).start(signal, report, () => injection),
+  );
   injection = injectDisruptions(cluster, planned.disruptions, { nodes: planned.nodes, signal });
   await simulation.run(seconds * 1000);
   const result = { live, states, finishedAt, isDraining: injection.isDraining(), pods: await pods() };
