@@ -1,5 +1,6 @@
 import type { CertificateSigningRequest } from '../../../src/api/generated/types.ts';
 import { proofOf } from '../../../src/controllers/certificates/client-proof.ts';
+import { withCrypto } from '../../../src/env/crypto.ts';
 import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { nodeFile } from '../../_helpers/control-plane.ts';
@@ -21,7 +22,7 @@ export const checks = {
     same('The common name', issued.subjectName.getField('CN').join(', '), user);
     same('The organization', issued.subjectName.getField('O').join(', '), `${ns}-developers`);
     const authority = parseCertificate(await nodeFile(look, 'controlplane', '/etc/kubernetes/pki/ca.crt'));
-    const isSigned = await issued.verify({ publicKey: authority?.publicKey, signatureOnly: true });
+    const isSigned = await withCrypto(() => issued.verify({ publicKey: authority?.publicKey, signatureOnly: true }));
     must(isSigned, `The certificate is signed by ${issued.issuer}, not by the cluster's CA.`);
     const proof = await proofOf(issued.toString('pem'), await saved(look, `${user}.key`)).catch(() => undefined);
     must(proof, `${user}.key is not the private key of the certificate.`);

@@ -6,7 +6,9 @@ import { RestClient } from '../../client/index.ts';
 import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import type { CertificateSigner } from '../../controllers/certificates/signer-policy.ts';
 import { type ControllerManagerOptions, startControllerManager } from '../../controllers/index.ts';
+import { withCrypto } from '../../env/crypto.ts';
 import type { Env } from '../../env/env.ts';
+import { loadModule } from '../../env/load-module.ts';
 import { apiServerUrl, type ClusterPlan, identityOf, installerUser, tokenOf } from '../config/plan.ts';
 import { publishClusterInfo } from './cluster-info.ts';
 import { errorLogging, type StartProcess } from './process.ts';
@@ -61,8 +63,8 @@ async function publishInfo({ clock, network }: Env, plan: ClusterPlan, signal: A
 /** Signs certificate requests; its code is loaded with the first of them. */
 function signerOf(env: Env, authority: KeyPairPem): CertificateSigner {
   const load = lazy(async () => {
-    const { openAuthority } = await import('../../controllers/certificates/authority.ts');
-    return (await openAuthority(env.clock.now(), authority)).signer;
+    const { openAuthority } = await loadModule(() => import('../../controllers/certificates/authority.ts'));
+    return (await withCrypto(() => openAuthority(env.clock.now(), authority))).signer;
   });
   return {
     read: async (request) => (await load()).read(request),

@@ -2,6 +2,8 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import '../../lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 import { describe, expect, test } from 'vitest';
+import { every } from '../../env/clock.ts';
+import { Simulation } from '../../env/simulated/simulation.ts';
 import { openAuthority, selfSigned } from './authority.ts';
 import { signedCertificate } from './encode.ts';
 
@@ -86,6 +88,21 @@ describe('the certificate authority', () => {
     const damaged = new Uint8Array(request.rawData).with(-1, 0).with(-2, 0).with(-3, 0).with(-4, 0);
     const forged = x509.PemConverter.encode(damaged, 'CERTIFICATE REQUEST');
     await expect(signer.sign(forged, ['client auth'], now, 600)).rejects.toThrow('signature');
+  });
+
+  test('signs a request in no virtual time', async () => {
+    const keys = await crypto.subtle.generateKey(algorithm, true, ['sign']);
+    const request = await x509.Pkcs10CertificateRequestGenerator.create({
+      name: 'CN=a',
+      keys,
+      signingAlgorithm: algorithm,
+    });
+    const { signer } = await openAuthority(now);
+    const simulation = new Simulation({ seed: 1 });
+    every(simulation.clock, 1000, () => {});
+    const began = simulation.now();
+    await simulation.finish(signer.sign(request.toString('pem'), ['client auth'], now, 600), 3_600_000);
+    expect(simulation.now()).toBe(began);
   });
 });
 

@@ -2,6 +2,7 @@
 // Keys are ECDSA P-256, which are fast to generate. Callers supply the time; this module never reads a clock.
 
 import { pemBytes } from '../../api/util/der.ts';
+import { withCrypto } from '../../env/crypto.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { randomInt } from '../../env/random.ts';
 import { systemRandom } from '../../env/system-random.ts';
@@ -172,9 +173,9 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
     signer: {
       read: async (request) => (await loadParser()).readRequest(request),
       async sign(request, usages, from, seconds) {
-        const holder = await (await loadParser()).verifiedRequest(request);
+        const { verifiedRequest } = await loadParser();
         const purposes = usages.flatMap((usage) => purposesByUsage[usage] ?? []);
-        return issueFor(holder, purposes, from, seconds * 1000);
+        return withCrypto(async () => issueFor(await verifiedRequest(request), purposes, from, seconds * 1000));
       },
     },
   };
