@@ -21,7 +21,7 @@ import { deepCopy, type KubeObject } from '../object.ts';
 import type { ResourceInfo } from '../registry/resource.ts';
 import { type BodyType, bodyText, type Content } from './body.ts';
 import { checkLargeIntegers } from './large-integers.ts';
-import { decodeProtobuf } from './protobuf/decode.ts';
+import { protobuf } from './protobuf/load.ts';
 import { yaml } from './yaml.ts';
 
 /** A body as plain data. Throws BadRequest. */
@@ -42,7 +42,7 @@ export const otherTypes: Record<string, string> = {
 export function readDocument(content: Content, type: BodyType): RawDocument {
   if (type === 'protobuf') {
     const typeOf = (apiVersion: string, kind: string) => findKind(apiVersion, kind)?.type ?? otherTypes[kind] ?? '';
-    return { value: decodeProtobuf(toBytes(content), typeOf), strictErrors: [] };
+    return { value: protobuf().decodeProtobuf(toBytes(content), typeOf), strictErrors: [] };
   }
   const text = bodyText(content);
   return type === 'yaml' ? yaml().parseDocument(text, type) : parseJsonDocument(text);

@@ -4,7 +4,7 @@ import { ApiError, newInternalError, newUnclassifiedError } from '../../api/stat
 import { EtcdError } from '../../etcd/client/types.ts';
 import { bufferedResponse, setHeader } from '../../lib/http/buffered-http.ts';
 import type { Negotiated } from './negotiate.ts';
-import { encodeProtobuf } from './protobuf/encode.ts';
+import { protobuf } from './protobuf/load.ts';
 import { yaml } from './yaml.ts';
 
 export const protobufType = 'application/vnd.kubernetes.protobuf';
@@ -30,7 +30,7 @@ export function textResponse(json: string, code: number, accept?: Negotiated, me
 /** A protobuf or YAML response. Undefined if JSON was negotiated, or the kind has no protobuf form. */
 function convertedResponse(json: string, code: number, accept: Negotiated | undefined): Response | undefined {
   if (accept?.encoding === 'protobuf') {
-    const binary = encodeProtobuf(JSON.parse(json));
+    const binary = protobuf().encodeProtobuf(JSON.parse(json));
     return binary && whole(binary, code, protobufType);
   }
   if (accept?.encoding !== 'yaml') return undefined;

@@ -24,7 +24,7 @@ import { withWatchFaults } from '../faults/watch-faults.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
-import { framedEvents } from '../request/protobuf/encode.ts';
+import { protobuf } from '../request/protobuf/load.ts';
 import { pushResponse, streamOf } from '../request/push.ts';
 import { isTrue } from '../request/query.ts';
 import {
@@ -223,7 +223,7 @@ async function openWatch(core: Core, context: RequestContext, served: Served): P
   const { user, info } = context;
   const source = withWatchFaults(events, () => core.config.faults?.()?.watch(user.name, info));
   if (accept.encoding === 'protobuf')
-    return streamResponse(framedEvents(streamOf(source)), `${protobufType};stream=watch`);
+    return streamResponse(protobuf().framedEvents(streamOf(source)), `${protobufType};stream=watch`);
   return pushResponse(source, jsonType);
 }
 

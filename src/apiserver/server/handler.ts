@@ -19,6 +19,7 @@ import { errorOf, loseResponse } from '../faults/request-faults.ts';
 import { detectBackground } from '../request/background.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type Negotiated, negotiate } from '../request/negotiate.ts';
+import { lacksProtobuf, loadProtobuf, protobuf } from '../request/protobuf/load.ts';
 import { parseRequestInfo, type RequestInfo } from '../request/request-info.ts';
 import { asApiError, errorResponse } from '../request/respond.ts';
 import { loadYaml, usesYaml, yaml } from '../request/yaml.ts';
@@ -69,6 +70,7 @@ export async function handle(core: Core, request: Request): Promise<Response> {
   let response: Response;
   try {
     if (usesYaml(request)) await loadYaml();
+    if (lacksProtobuf(request)) await loadProtobuf();
     response = await (isLongRunning(info) ? serve(core, context) : withDeadline(context, () => serve(core, context)));
   } catch (error) {
     response = errorResponse(error, errorForm(core, context));
@@ -117,8 +119,9 @@ function errorForm({ catalog }: Core, { request, url, info }: RequestContext): N
   const custom = info.isResource && catalog.find(info.group, info.version, info.resource)?.resource.custom === true;
   try {
     const form = negotiate(request, url, [], !custom);
-    // yaml() throws if the serializer was not loaded.
+    // These throw if the serializer was not loaded.
     if (form.encoding === 'yaml') yaml();
+    if (form.encoding === 'protobuf') protobuf();
     return form;
   } catch {
     return undefined;
