@@ -20,6 +20,7 @@ export const benchmarks = new Map([
   ['grade', 'Grading programming assignments'],
   ['guest', "Drydock's x86 interpreter, against v86's"],
   ['helm', 'The output and time of helm template, against real Helm'],
+  ['hot-loop', "The page's memory and delays while controllers undo each other's work"],
   ['lesson-storage', 'The storage that lessons use'],
   ['library', "The library's start and memory, against envtest's programs"],
   ['loops', 'Rollouts, scheduling and failover'],

@@ -20,6 +20,8 @@ export interface ControllerManagerConfig {
   terminatedPodGcThreshold: number;
   /** --concurrent-*-syncs, for all controllers. */
   workers: number;
+  /** In place of --kube-api-qps: the sustained rate of one workload. See client/controller/write-limiter.ts. */
+  workloadWritesPerSecond?: number;
   /** --horizontal-pod-autoscaler-sync-period */
   hpaSyncPeriodMs: number;
   /** PEM of the cluster's certificate authority, published as kube-root-ca.crt. */

@@ -28,6 +28,7 @@ export interface ControllerManagerOptions extends ComponentOptions, Partial<Cont
 export async function startControllerManager(env: Env, options: ControllerManagerOptions): Promise<Running> {
   const { server, token, leaderElect, identity, onError = () => {}, detectMutation, whileLeading, ...flags } = options;
   const config: ControllerManagerConfig = { ...defaultConfig, ...flags };
+  const { workloadWritesPerSecond } = config;
   const enabled = enabledControllers(config.controllers);
 
   async function lead(client: RestClient, signal: AbortSignal): Promise<void> {
@@ -47,7 +48,8 @@ export async function startControllerManager(env: Env, options: ControllerManage
       discovery: () => (discovery ??= new DiscoveryCache(env.clock, client, informers)),
       config,
       recorder: (component) => newEventRecorder(env, client, { component }),
-      controller: (name, options) => newController({ ...options, env, name, onError: context.onError(name) }),
+      controller: (name, options) =>
+        newController({ ...options, env, name, workloadWritesPerSecond, onError: context.onError(name) }),
       onError: (controller) => (key, error) => onError(`${controller} ${key}`, error),
     };
     const loops = enabled.map((name) => informers.track(() => controllers[name]!(context)));

@@ -23,3 +23,12 @@ test('an Event expires an hour after its last write, and other objects do not', 
   expect(await names()).toEqual([]);
   expect((await call('GET', '/api/v1/namespaces/default/configmaps/stays')).code).toBe(200);
 });
+
+test('the oldest Events beyond the maximum are deleted within a minute', { timeout: 30_000 }, async () => {
+  const { call, simulation } = await startHarness();
+  await call('POST', events, event('oldest'));
+  await Promise.all(Array.from({ length: 5000 }, (_, i) => call('POST', events, event(`later-${i}`))));
+  await simulation.run(minutes);
+  expect((await call('GET', `${events}/oldest`)).code).toBe(404);
+  expect((await call('GET', `${events}?limit=1`)).body.metadata.remainingItemCount).toBe(4999);
+});

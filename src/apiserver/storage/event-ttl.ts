@@ -1,6 +1,8 @@
 // Deletes Events an hour after their last write (--event-ttl). Upstream uses etcd leases, but etcd's clock is never
 // fast-forwarded here, so the current revision is sampled every minute instead.
 //
+// Unlike upstream, it also deletes the oldest beyond a maximum, because a loop of controllers writes Events without end.
+//
 // Invariants: an update resets the TTL. So does a server restart, just as an etcd restart renews leases.
 
 import { Poll } from '../../env/heartbeat.ts';
@@ -10,6 +12,8 @@ import type { Store } from './store.ts';
 const prefix = '/registry/events/';
 const timeToLiveMs = 3_600_000;
 const sampleIntervalMs = 60_000;
+const minRetained = 5000;
+const retainedPerPod = 10;
 /** Maximum concurrent deletions. */
 const batchSize = 64;
 
@@ -26,7 +30,8 @@ export function expireEvents(store: Store): { stop(): void } {
     samples.push({ time: dueAt, revision: cache.revision });
     const lastExpiredIndex = samples.findLastIndex(({ time }) => time <= monotonic(clock) - timeToLiveMs);
     const last = samples.splice(0, lastExpiredIndex + 1).at(-1);
-    if (last) await deleteUpTo(store, last.revision, stopped.signal).catch(() => {});
+    const revision = Math.max(last?.revision ?? 0, newestExcess(store));
+    if (revision > 0) await deleteUpTo(store, revision, stopped.signal).catch(() => {});
     dueAt = monotonic(clock) + sampleIntervalMs;
     if (!stopped.signal.aborted) poll.schedule(sampleIntervalMs);
   }
@@ -38,6 +43,14 @@ export function expireEvents(store: Store): { stop(): void } {
       poll.cancel();
     },
   };
+}
+
+/** The revision of the newest Event beyond the maximum, or 0. */
+function newestExcess({ cache }: Store): number {
+  const { entries } = cache.collection(prefix);
+  const excess =
+    entries.size - Math.max(minRetained, retainedPerPod * cache.collection('/registry/pods/').entries.size);
+  return excess > 0 ? (Float64Array.from(entries.values(), ({ revision }) => revision).sort()[excess - 1] ?? 0) : 0;
 }
 
 async function deleteUpTo(store: Store, revision: number, signal: AbortSignal): Promise<void> {

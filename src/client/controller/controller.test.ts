@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { StampedRecord } from '../../env/process-trace.ts';
 import { Simulation } from '../../env/simulated/simulation.ts';
 import { silentTrace } from '../../env/trace.ts';
+import { RestClient } from '../rest/rest-client.ts';
 import { WorkQueue } from '../workqueue/work-queue.ts';
 import { newController, type Reconcile } from './controller.ts';
 
@@ -158,4 +159,28 @@ test('does not delay keys in a steppable cluster, whose clock may be paused', as
     await simulation.run(0);
   }
   expect(reconciles).toBe(3);
+});
+
+test('a key that never stops writing is slowed after its burst, and keeps its causes', async () => {
+  const { simulation, env, queue, stop } = setup();
+  const client = new RestClient({ fetch: async () => Response.json({}), server: '', userAgent: 'test' });
+  const reconciles = { loop: 0, other: 0 };
+  const reconcile: Reconcile = async (key, { trace, causes }) => {
+    expect(causes).toEqual([{ reason: 'resync' }]);
+    reconciles[key as 'loop' | 'other']++;
+    await client.request('GET', '/', { trace });
+    await client.request('PUT', '/', { trace });
+    if (key === 'loop') queue.add(key, { reason: 'resync' });
+  };
+  const errors: unknown[] = [];
+  void newController({ env, name: 'test', queue, reconcile, onError: (_, error) => errors.push(error) }).run(
+    stop.signal,
+  );
+  queue.add('loop', { reason: 'resync' });
+  await simulation.run(10_000);
+  expect(reconciles.loop).toBeCloseTo(200 + 5 * 10, -1);
+  queue.add('other', { reason: 'resync' });
+  await simulation.run(1);
+  expect([reconciles.other, errors]).toEqual([1, []]);
+  stop.abort();
 });

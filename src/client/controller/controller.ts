@@ -3,7 +3,7 @@
 //
 // Invariants: reconcile receives only a key (level-based); a key is never reconciled concurrently; an error requeues it
 // with backoff; each reconcile has its own span, linked to the revisions that triggered it, and passes the gates
-// `dequeue` and `reconcile`.
+// `dequeue` and `reconcile`; a key that never stops writing is rate-limited (write-limiter.ts).
 
 import type { Env, Json } from '../../env/env.ts';
 import type { ControllerIntent } from '../../env/intent.ts';
@@ -12,6 +12,7 @@ import type { Access } from '../../env/trace-payloads/access.ts';
 import type { ReconcileDetail } from '../../env/trace-payloads/payloads.ts';
 import { isConflict } from '../rest/errors.ts';
 import type { Requeue, WorkQueue } from '../workqueue/work-queue.ts';
+import { type Workload, WriteLimiter } from './write-limiter.ts';
 
 /** What a reconcile records in the trace before it acts. */
 interface Plan extends Access {
@@ -33,6 +34,8 @@ export interface ReconcileContext {
    * first write.
    */
   plan(plan: Plan): Promise<void>;
+  /** Names the workload behind the key, whose number of pods sets how many writes may be made without delay. */
+  allowBurst(workload: Workload): void;
 }
 
 /** A successful reconcile may request a delayed requeue. */
@@ -63,6 +66,8 @@ export interface ControllerOptions {
   workers?: number;
   /** After this many consecutive retries, a key is dropped until its next event. Default: no limit. */
   maxRetries?: number;
+  /** The sustained rate of a workload that has used up its burst. Default 10. */
+  workloadWritesPerSecond?: number | undefined;
   /** Called when a reconcile fails. Conflicts are routine, and are retried without a call. */
   onError?: (key: string, error: unknown) => void;
 }
@@ -76,11 +81,17 @@ export interface Controller {
 
 export function newController(options: ControllerOptions): Controller {
   const { env, name, queue, reconcile, workers = 1, maxRetries = Number.POSITIVE_INFINITY, onError } = options;
+  const limiter = new WriteLimiter(env.clock, options.workloadWritesPerSecond);
 
   async function work(signal: AbortSignal): Promise<void> {
     for (;;) {
       const item = await queue.get();
       if (!item || signal.aborted) return;
+      const delayMs = limiter.delay(item.key);
+      if (delayMs > 0) {
+        queue.putBack(item, delayMs);
+        continue;
+      }
       let examinedObjects: number | undefined;
       try {
         examinedObjects = await attempt(item.key, item.causes, signal);
@@ -99,8 +110,14 @@ export function newController(options: ControllerOptions): Controller {
     const taken = { controller: name, key, ...(queued > 0 && { queued }), ...(failures > 0 && { failures }) };
     const held = env.trace.gate({ gate: 'dequeue', context: trace, causes, detail: taken });
     if (held) await held;
+    const counted = { ...trace, writes: 0 };
+    let workload: Workload | undefined;
+    let examined: number | undefined;
     const context: ReconcileContext = {
-      trace,
+      trace: counted,
+      allowBurst(named) {
+        workload = named;
+      },
       causes,
       signal,
       async plan({ subject, saw, intent, detail, reads, writes }) {
@@ -125,13 +142,16 @@ export function newController(options: ControllerOptions): Controller {
       const result = await reconcile(key, context);
       queue.forget(key);
       queue.requeue(key, result ?? {});
-      return result?.lookedAt;
+      examined = result?.lookedAt;
+      return examined;
     } catch (error) {
       if (signal.aborted) return undefined;
       if (!isConflict(error)) onError?.(key, error);
       if (queue.numRequeues(key) < maxRetries) queue.addRateLimited(key, { spanId: trace.spanId });
       else queue.forget(key);
       return undefined;
+    } finally {
+      limiter.charge(key, counted.writes, workload, examined);
     }
   }
 

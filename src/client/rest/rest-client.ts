@@ -29,8 +29,8 @@ export interface RestConfig {
 
 /** Options common to all calls. */
 export interface CallOptions {
-  /** The span that makes this call; the server records the write under it. */
-  trace?: TraceContext;
+  /** The span that makes this call; the server records the write under it. Its `writes`, if any, counts them. */
+  trace?: TraceContext & { writes?: number };
   signal?: AbortSignal;
 }
 
@@ -246,6 +246,7 @@ export class RestClient {
     };
     if (token !== undefined) headers['Authorization'] = `Bearer ${token}`;
     if (options.trace) headers['traceparent'] = formatTraceparent(options.trace);
+    if (method !== 'GET' && options.trace?.writes !== undefined) options.trace.writes++;
     const body = options.body === undefined ? null : JSON.stringify(options.body);
     if (body !== null) headers['Content-Type'] = options.contentType ?? 'application/json';
     return fetch(server + path + queryString(options.query), { method, headers, body, signal: signal ?? null });

@@ -148,6 +148,12 @@ export class WorkQueue {
     if (this.#dirty.has(key)) this.#enqueue(key);
   }
 
+  /** Instead of `done`, for an item that was not reconciled: it is queued again after the delay, with its causes. */
+  putBack({ key, causes }: WorkItem, milliseconds: number): void {
+    this.#dirty.set(key, [...causes, ...(this.#dirty.get(key) ?? [])].slice(-maxCauses));
+    this.done(key, milliseconds);
+  }
+
   /** Rejects new keys. Workers still receive those already queued. Idempotent. */
   shutDown(): void {
     this.#shuttingDown = true;

@@ -8,7 +8,7 @@ import { defaultClusterConfig } from '../config/config.ts';
 import { makePki } from '../config/pki.ts';
 import { etcdProcess } from '../processes/etcd.ts';
 import { apiServerProcess } from '../processes/kube-apiserver.ts';
-import { controllerManagerProcess } from '../processes/kube-controller-manager.ts';
+import { controllerManagerProcess, tightLimits } from '../processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../processes/node.ts';
 import type { StartProcess } from '../processes/process.ts';
@@ -34,7 +34,7 @@ export function startInProcessCluster<H extends ThreadHost>(
     config,
     components: {
       'kube-apiserver': apiServerProcess(),
-      'kube-controller-manager': controllerManagerProcess(),
+      'kube-controller-manager': controllerManagerProcess(tightLimits),
       'kube-scheduler': schedulerProcess(),
       ...components,
     },

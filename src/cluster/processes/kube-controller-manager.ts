@@ -13,6 +13,9 @@ import { apiServerUrl, type ClusterPlan, identityOf, installerUser, tokenOf } fr
 import { publishClusterInfo } from './cluster-info.ts';
 import { errorLogging, type StartProcess } from './process.ts';
 
+/** Less room for a loop of controllers, where writes are costly: the page draws them, and virtual time waits for them. */
+export const tightLimits = { workloadWritesPerSecond: 0.5, terminatedPodGcThreshold: 200 };
+
 export const controllerManagerProcess =
   (overrides: Partial<ControllerManagerOptions> = {}): StartProcess =>
   async (env, plan, _, host) =>
@@ -30,8 +33,8 @@ export const controllerManagerProcess =
         await Promise.all([manageAddons(env, plan, signal), publishInfo(env, plan, signal)]);
       },
       ...errorLogging(host),
-      ...plan.launch?.settings['kube-controller-manager']?.options,
       ...overrides,
+      ...plan.launch?.settings['kube-controller-manager']?.options,
     });
 
 function manageAddons(env: Env, plan: ClusterPlan, signal: AbortSignal): Promise<void> {

@@ -106,6 +106,7 @@ export const initDaemonSetController: InitController = (controllerContext) => {
     const revisions = await claimRevisions(client, revisionInformer.lister, set, daemonSets, context.trace);
     const { current, old } = await syncHistory(client, set, revisions, claimed, context);
     const allNodes = nodeInformer.lister.list();
+    context.allowBurst({ metadata: set.metadata, pods: allNodes.length });
     const view: View = {
       set,
       nodes: allNodes,

@@ -111,6 +111,8 @@ export const initDeploymentController: InitController = (controllerContext) => {
     const cached = deploymentInformer.lister.getByKey(key);
     if (writes.awaited(key, cached)) return {};
     if (!cached) return {};
+    const size = Math.max(cached.spec.replicas ?? 1, cached.status?.replicas ?? 0);
+    context.allowBurst({ metadata: cached.metadata, pods: size });
     const deployment = structuredClone(cached);
     const selector = labelSelectorAsSelector(deployment.spec.selector);
     if (selector.length === 0) {

@@ -97,6 +97,8 @@ export const initJobController: InitController = (manager) => {
       forget(cached);
       return {};
     }
+    const { completions = 1, parallelism = 1 } = cached.spec ?? {};
+    context.allowBurst({ metadata: cached.metadata, pods: Math.max(completions, parallelism) });
     // Another controller manager updated the counts. A stale pod cache would make this one count the same pods again.
     if (cached.status?.startTime && !statusEqual(knownStatuses.get(key), cached.status)) currentPods.doubt(cached);
     knownStatuses.set(key, cached.status ?? {});

@@ -132,6 +132,7 @@ export function initReplicaController<T extends ReplicaOwner>(
     );
     const active = claimed.filter(isPodActive);
     const terminating = claimed.filter(isPodTerminating);
+    context.allowBurst({ metadata: owner.metadata, pods: Math.max(owner.spec?.replicas ?? 1, active.length) });
     let failure: unknown;
     if (needsSync && !owner.metadata.deletionTimestamp) failure = await manage(owner, active, context);
     // A create request that got no response may still have succeeded.

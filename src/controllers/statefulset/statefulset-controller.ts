@@ -81,6 +81,7 @@ export const initStatefulSetController: InitController = (controllerContext) => 
     if (!set || selectorOf(set).length === 0) return {};
     const { trace } = context;
     const claimed = await claimPods(set, context);
+    context.allowBurst({ metadata: set.metadata, pods: Math.max(set.spec.replicas ?? 1, claimed.length) });
     const all = await claimRevisions(client, revisionInformer.lister, set, statefulSets, trace);
     // Do not recreate a revision that the garbage collector deleted.
     if (set.metadata.deletionTimestamp && !all.some((each) => isRevisionOf(each, set.spec.template))) return {};

@@ -5,7 +5,7 @@ import { startApiServer } from '../../apiserver/index.ts';
 import type { WorkerNode } from '../../cluster/config/config.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../../cluster/config/plan.ts';
 import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
-import { controllerManagerProcess } from '../../cluster/processes/kube-controller-manager.ts';
+import { controllerManagerProcess, tightLimits } from '../../cluster/processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import type { HollowNode } from '../../cri/hollow/index.ts';
 import type { Env, Running } from '../../env/env.ts';
@@ -20,7 +20,7 @@ export const apiServer = apiServerProcess((env, { history: _, components: __, ..
 
 /** It runs no add-on manager. */
 export const controllerManager = (controllers: string[]) =>
-  controllerManagerProcess({ leaderElect: false, controllers, whileLeading: async () => {} });
+  controllerManagerProcess({ ...tightLimits, leaderElect: false, controllers, whileLeading: async () => {} });
 
 export const scheduler = (selectNode: SelectNode | undefined) => schedulerProcess({ leaderElect: false, selectNode });
 
