@@ -1,7 +1,7 @@
 // The flags of `drydock serve`.
 
 import { findAddon } from '../addons/registry.ts';
-import { readControllerList } from '../bridge/headless/controller-list.ts';
+import { checkControllersForAddons, readControllerList } from '../bridge/headless/controller-list.ts';
 import type { ServeOptions } from '../bridge/headless/options.ts';
 import { maxNodes } from '../bridge/headless/pod-cidr.ts';
 import type { Flags } from '../command/flags.ts';
@@ -25,6 +25,10 @@ export function readServeOptions(flags: Flags, hasCommand = false): ServeOptions
   if (addons.length > 0 && !controllers) throw new Error('--addons cannot be used with --no-controllers');
   if (flags.changed('controllers') && !controllers)
     throw new Error('--controllers cannot be used with --no-controllers');
+  const enabledControllers = flags.changed('controllers')
+    ? readControllerList(flags.list('controllers').filter(Boolean))
+    : undefined;
+  if (addons.length > 0) checkControllersForAddons(enabledControllers);
   const nodesForAddons = addons.length > 0 && !docker?.nodes ? 1 : 0;
   const defaultHollowNodes = hasCommand && !docker ? hollowNodesForCommand : nodesForAddons;
   const hollowNodes = flags.changed('hollow-nodes')
@@ -52,9 +56,7 @@ export function readServeOptions(flags: Flags, hasCommand = false): ServeOptions
     ...(docker && { docker }),
     dryRun: flags.bool('dry-run'),
     controllers,
-    ...(flags.changed('controllers') && {
-      enabledControllers: readControllerList(flags.list('controllers').filter(Boolean)),
-    }),
+    ...(enabledControllers && { enabledControllers }),
     ...(flags.changed('seed') && { seed: wholeNumber(flags, 'seed', 0, 2 ** 32 - 1) }),
     authorizationMode: oneOf(flags, 'authorization-mode', ['RBAC', 'AlwaysAllow']),
     ...(admissionConfigFile && { admissionConfigFile }),

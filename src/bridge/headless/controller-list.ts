@@ -35,3 +35,18 @@ export function readControllerList(list: readonly string[]): string[] {
   const onlyDisables = entries.length > 0 && entries.every((entry) => entry.startsWith('-'));
   return enabledControllers(onlyDisables ? ['*', ...entries] : entries);
 }
+
+/** An add-on's pods must become ready before the user can start a replacement for any of these. */
+const neededByAddons = [
+  'deployment-controller',
+  'endpointslice-controller',
+  'node-ipam-controller',
+  'node-lifecycle-controller',
+  'replicaset-controller',
+  'serviceaccount-controller',
+];
+
+export function checkControllersForAddons(enabled: readonly string[] | undefined): void {
+  const missing = neededByAddons.filter((name) => enabled?.includes(name) === false);
+  if (missing.length > 0) throw new Error(`add-ons need controllers that are switched off: ${missing.join(', ')}`);
+}

@@ -32,7 +32,7 @@ import { headlessConfig, headlessPlan } from './plan.ts';
 import { servedApiServer } from './served-apiserver.ts';
 import { tuningFor } from './tuning.ts';
 
-export interface Headless extends InProcessCluster<NodeHost> {
+export interface Headless extends Omit<InProcessCluster<NodeHost>, 'addNode' | 'removeNode'> {
   url: string;
   port: number;
   kubeconfig: string;
@@ -147,7 +147,8 @@ export async function startHeadless(
       await deleteFormerNodes(cluster, engines);
     }
     for (const { name } of cluster.processes()) await cluster.table.start(name);
-    return { ...cluster, ...pki, url, port, kubeconfig: text, caBundle, handle, disconnect, stop };
+    const served = { ...pki, url, port, kubeconfig: text, caBundle, handle, disconnect };
+    return { ...cluster, ...served, stop, destroy: stop };
   } catch (error) {
     await stop().catch((failure) => print(messageOf(failure)));
     throw error;

@@ -16,7 +16,8 @@ export class Driver {
   readonly #simulation: Simulation;
   readonly #stopped: AbortSignal;
   readonly #runs: (() => Promise<unknown>)[] = [];
-  #waiting = 0;
+  /** Rejects each wait. */
+  readonly #waits = new Set<(error: unknown) => void>();
   #isRunning = false;
 
   constructor(simulation: Simulation, stopped: AbortSignal) {
@@ -27,17 +28,21 @@ export class Driver {
   /** Runs the simulation until `work` has ended. Rejects after an hour of virtual time, or when the cluster stops. */
   async during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { signal, cancel } = timeoutSignal(this.#simulation.clock, maxWaitMs, this.#stopped);
-    this.#waiting++;
+    let fail!: (error: unknown) => void;
+    const failed = new Promise<never>((_, reject) => {
+      fail = reject;
+    });
+    this.#waits.add(fail);
     try {
       const result = abortable(work(signal), signal);
       void this.drive();
-      return await result;
+      return await Promise.race([result, failed]);
     } catch (error) {
       const hasTimedOut = signal.aborted && !this.#stopped.aborted;
       throw hasTimedOut ? new Error('the call did not end within an hour of virtual time') : error;
     } finally {
       cancel();
-      this.#waiting--;
+      this.#waits.delete(fail);
     }
   }
 
@@ -56,7 +61,7 @@ export class Driver {
       while (!this.#stopped.aborted) {
         const run = this.#runs.shift();
         if (run) await run();
-        else if (this.#waiting === 0 || !(await this.#serveWaits())) return;
+        else if (this.#waits.size === 0 || !(await this.#serveWaits())) return;
       }
     } finally {
       this.#isRunning = false;
@@ -66,9 +71,15 @@ export class Driver {
   /** False if the waits are blocked by a pause. */
   async #serveWaits(): Promise<boolean> {
     const simulation = this.#simulation;
-    const isDone = () => this.#waiting === 0 || this.#runs.length > 0;
+    const isDone = () => this.#waits.size === 0 || this.#runs.length > 0;
     const isBlocked = () => simulation.paused && !simulation.isDueWithin(maxPausedWaitMs);
-    await simulation.runUntil(() => isDone() || isBlocked(), maxWaitMs);
+    try {
+      await simulation.runUntil(() => isDone() || isBlocked(), maxWaitMs);
+    } catch (error) {
+      // A timer's callback has thrown, such as a failed assertion.
+      for (const fail of this.#waits) fail(error);
+      this.#waits.clear();
+    }
     return isDone() || !isBlocked();
   }
 }

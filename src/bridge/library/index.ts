@@ -39,6 +39,7 @@ async function prepare(mode: TimeMode, settings: Settings, kubectl: () => Promis
 }
 
 function clockOf(mode: TimeMode, stopped: AbortSignal): TestClock {
+  let forwarded: Promise<unknown> = Promise.resolve();
   return {
     now: () => mode.clock.now(),
     after(milliseconds, callback) {
@@ -47,13 +48,16 @@ function clockOf(mode: TimeMode, stopped: AbortSignal): TestClock {
     },
     async sleep(milliseconds, signal) {
       checkDuration('the delay', milliseconds);
-      await sleep(mode.clock, milliseconds, signal);
+      await abortable(sleep(mode.clock, milliseconds, signal), stopped);
     },
     async fastForward(milliseconds) {
       checkDuration('the time to skip', milliseconds);
       stopped.throwIfAborted();
       if (mode.cluster.clock.paused) throw new Error('the cluster is paused: call conductor.resume() first');
-      await abortable(mode.fastForward(milliseconds), stopped);
+      // Calls that overlap add up.
+      const forwarding = forwarded.then(() => mode.fastForward(milliseconds));
+      forwarded = forwarding.catch(() => {});
+      await abortable(forwarding, stopped);
     },
   };
 }
@@ -95,7 +99,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Served
       checkDuration('horizon', horizon);
       checkDuration('timeout', timeout);
       stopped.throwIfAborted();
-      if (!(await mode.settle(horizon, timeout))) throw new Error(describeUnrest(cluster.trace, timeout));
+      const began = cluster.clock.now();
+      if (!(await mode.settle(horizon, timeout))) throw new Error(describeUnrest(cluster.trace, began, timeout));
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -137,11 +137,24 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
     await expect(startCluster({ time, manifests: [pod] })).rejects.toThrow('spec.containers: Required value');
   });
 
+  test('fast-forwards add up, and a pause holds them up', async () => {
+    const { clock, conductor } = await start({ time, nodes: 0 });
+    const began = clock.now();
+    clock.after(1000, () => {
+      conductor.pause();
+      setTimeout(() => conductor.resume(), 50);
+    });
+    await Promise.all([clock.fastForward(3000), clock.fastForward(2000)]);
+    expect(clock.now() - began).toBeGreaterThan(4999);
+  });
+
   test('calls fail after stop, which can be repeated', async () => {
     const cluster = await start({ time, nodes: 0 });
     await cluster.stop();
-    for (const call of [cluster.fetch('/api'), cluster.kubectl('get pods'), cluster.settled()])
+    for (const call of [cluster.fetch('/api'), cluster.kubectl('get pods'), cluster.settled(), cluster.clock.sleep(1)])
       await expect(call).rejects.toThrow('the cluster has been stopped');
+    cluster.faults.start('etcd-1');
+    expect(cluster.processes()[0]?.state).toBe('killed');
   });
 });
 
@@ -239,6 +252,13 @@ describe('virtual time', () => {
     };
     write();
     await expect(cluster.settled({ timeout: minute })).rejects.toThrow('last writes were to ConfigMap default/busy');
+  });
+
+  test("a timer's error reaches the call that is waiting", async () => {
+    const cluster = await start({ time: 'virtual', nodes: 0 });
+    cluster.clock.after(0, () => expect(1).toBe(2));
+    await expect(cluster.kubectl('create configmap a')).rejects.toThrow('expected 1 to be 2');
+    await lines(cluster, 'create configmap b');
   });
 
   test('has no kubeconfig, and says why', async () => {

@@ -12,6 +12,7 @@ test.each([
   [{ manifests: 'config' }, 'manifests: Invalid value: "config": must be a list'],
   [{ controllers: ['*', '-replicas'] }, '"replicas" is not in the list of known controllers: bootstrap-signer'],
   [{ addons: ['gateway-api'], nodes: 0 }, 'addons: Forbidden: their pods need a node'],
+  [{ addons: ['gateway-api'], controllers: ['-replicaset'] }, 'switched off: replicaset-controller'],
   [{ startTime: 0 }, "startTime: Forbidden: may only be set with time: 'virtual'"],
   [{ seed: 'a' }, 'seed: Invalid value: "a"'],
 ])('refuses %j', (options, message) => {

@@ -8,7 +8,7 @@ import { isReservedLabel } from '../../apiserver/admission/plugins/node-restrict
 import type { NodeConfig } from '../../cluster/config/config.ts';
 import { object, oneOf, show, whole } from '../../cluster/config/fields.ts';
 import { checkNodeNames, readHollowFields } from '../../cluster/config/parse-hollow-node.ts';
-import { readControllerList } from '../headless/controller-list.ts';
+import { checkControllersForAddons, readControllerList } from '../headless/controller-list.ts';
 import type { Manifest } from '../headless/manifests.ts';
 import type { ServeOptions } from '../headless/options.ts';
 import { headlessConfig } from '../headless/plan.ts';
@@ -111,5 +111,6 @@ export function readOptions(options: unknown): Settings {
   if (headless.addons.length > 0 && headless.hollowNodes === 0)
     errors.push('addons: Forbidden: their pods need a node');
   if (errors.length > 0) throw new Error(errors.join('\n'));
+  if (headless.addons.length > 0) checkControllersForAddons(headless.enabledControllers);
   return settings;
 }

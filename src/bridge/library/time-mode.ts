@@ -5,7 +5,7 @@ import type { Clock } from '../../env/clock.ts';
 import type { KubectlIo } from '../../kubectl/io.ts';
 
 export interface TimeMode {
-  cluster: InProcessCluster;
+  cluster: Omit<InProcessCluster, 'addNode' | 'removeNode'>;
   /** Cluster time, which stands still during a pause. */
   clock: Clock;
   /** Its timers run during a pause too. */
@@ -14,6 +14,7 @@ export interface TimeMode {
   served?: { url: string; caBundle: string };
   /** Lets time pass for as long as `work` takes. The signal aborts if the wait is given up. */
   during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  /** A pause holds it up. */
   fastForward(milliseconds: number): Promise<void>;
   /** Resolves with whether the cluster became idle within `timeout`. */
   settle(horizon: number, timeout: number): Promise<boolean>;

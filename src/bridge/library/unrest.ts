@@ -2,18 +2,23 @@
 
 import type { TraceLog } from '../../trace/log.ts';
 
-const recentWrites = 200;
+/** Heartbeats write these. */
+const routineKinds = ['Lease', 'Event', 'Node'];
 const maxListed = 3;
 
-export function describeUnrest(trace: TraceLog, timeout: number): string {
+export function describeUnrest(trace: TraceLog, began: number, timeout: number): string {
   const counts = new Map<string, number>();
-  for (const { subject } of trace.events({ gates: ['committed'] }).slice(-recentWrites)) {
-    if (!subject || subject.kind === 'Lease' || subject.kind === 'Event') continue;
+  // The first half may have been ordinary work.
+  const writes = trace.events({ gates: ['committed'] }).filter(({ time }) => time > began + timeout / 2);
+  for (const { subject } of writes) {
+    if (!subject || routineKinds.includes(subject.kind)) continue;
     const name = `${subject.kind} ${[subject.namespace, subject.name].filter(Boolean).join('/')}`;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const busiest = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, maxListed);
-  const writes = busiest.map(([name, count]) => `${name} (${count})`).join(', ');
-  const advice = 'Something keeps writing, or keeps a timer within the horizon.';
-  return `the cluster did not settle within ${timeout} ms. ${advice}${writes && ` Most of the last writes were to ${writes}.`}`;
+  const listed = busiest.map(([name, count]) => `${name} (${count})`).join(', ');
+  const cause = listed
+    ? `Most of the last writes were to ${listed}.`
+    : 'Nothing is written, but a timer keeps falling due. If it is your own poll, pass a horizon below its period.';
+  return `the cluster did not settle within ${timeout} ms. ${cause}`;
 }

@@ -14,6 +14,9 @@ import { tuningFor } from '../headless/tuning.ts';
 import { Driver } from './driver.ts';
 import type { TimeMode } from './time-mode.ts';
 
+/** Cluster time is a sum of fractions, so it may fall this much short of a target. */
+const roundingMs = 0.01;
+
 export async function startInVirtualTime(
   options: ServeOptions,
   stopped: AbortSignal,
@@ -49,6 +52,13 @@ export async function startInVirtualTime(
   await driver.during(() =>
     cluster.launch('etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'node'),
   );
+  const resumed = () =>
+    new Promise<void>((resolve) => {
+      const unsubscribe = cluster.clock.subscribe(() => {
+        unsubscribe();
+        resolve();
+      });
+    });
   return {
     cluster,
     clock: simulation.clock,
@@ -58,7 +68,14 @@ export async function startInVirtualTime(
       timerNow: () => simulation.now(),
     },
     during: (work) => driver.during(work),
-    fastForward: (milliseconds) => driver.inTurn(() => simulation.fastForward(milliseconds)),
+    async fastForward(milliseconds) {
+      const target = simulation.clock.now() + milliseconds;
+      const remaining = () => Math.max(0, target - simulation.clock.now());
+      do {
+        if (simulation.paused) await resumed();
+        await driver.inTurn(() => simulation.fastForward(remaining()));
+      } while (remaining() > roundingMs);
+    },
     settle: (horizon, limit) => driver.inTurn(() => simulation.runUntilIdle({ horizon, limit })),
   };
 }

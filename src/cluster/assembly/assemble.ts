@@ -147,7 +147,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
   const lastNode = () => workerNodes(plan.config).at(-1)!.name;
 
   function halt(): void {
-    for (const { name } of processes()) table.kill(name);
+    table.close();
     host.close();
   }
 
@@ -158,7 +158,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
       stopping?.catch(() => {});
       table.kill(name);
     }
-    host.close();
+    halt();
   }
 
   async function restoreControlPlane(): Promise<void> {
@@ -218,7 +218,7 @@ export function assembleCluster<Program, H extends Host<Program>>(
         table.kill(name);
       }
       await table.poweredOff();
-      host.close();
+      halt();
     },
     halt,
     stop,

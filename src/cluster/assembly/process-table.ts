@@ -24,8 +24,6 @@ interface Entry {
   /** Set while a static pod's container runs the process. */
   launch?: Launch;
   hasRun?: boolean;
-  /** Set while a Docker node's containers are being killed. It starts again only afterwards. */
-  poweringOff?: Promise<void>;
 }
 
 export interface ProcessTableOptions<Program> {
@@ -48,7 +46,10 @@ export interface ProcessTableOptions<Program> {
 export class ProcessTable<Program> {
   readonly #options: ProcessTableOptions<Program>;
   readonly #entries = new Map<string, Entry>();
+  /** The Docker nodes whose containers are being killed. Such a name starts again only afterwards. */
+  readonly #poweringOff = new Map<string, Promise<void>>();
   readonly #subscribers = new Set<(processes: readonly ProcessStatus[]) => void>();
+  #isClosed = false;
   #etcd: Exclude<MemberReport, string> | undefined;
   #supervisor: Promise<Supervisor> | undefined;
 
@@ -92,7 +93,7 @@ export class ProcessTable<Program> {
   /** Starts a process unless it is alive. Resolves when it is running. A failure is also reported in its status. */
   start(name: string): Promise<void> {
     const entry = this.#entries.get(name);
-    if (!entry) return Promise.resolve();
+    if (!entry || this.#isClosed) return Promise.resolve();
     if (!entry.run)
       for (const hosted of this.#staticPods(name))
         this.#update(hosted, { state: 'starting', message: `Waiting for its static pod on ${name}` });
@@ -103,7 +104,7 @@ export class ProcessTable<Program> {
   /** Restarts a failed process. Its status stays 'failed' until it reports progress. */
   retry(name: string): void {
     const entry = this.#entries.get(name);
-    if (entry?.status.state === 'failed') void this.#spawn(entry);
+    if (entry?.status.state === 'failed' && !this.#isClosed) void this.#spawn(entry);
   }
 
   /** Restarts a process as if it had never run, so that it keeps its seed and its Lease. */
@@ -119,20 +120,26 @@ export class ProcessTable<Program> {
     if (entry?.run) this.#end(entry, 'killed');
   }
 
+  /** Ends every process at once. None can be started afterwards. */
+  close(): void {
+    this.#isClosed = true;
+    for (const name of this.#entries.keys()) this.kill(name);
+  }
+
   /** Kills a Docker node's containers. Call `kill` next. */
   powerOff(name: string): void {
     const entry = this.#entries.get(name);
     if (!entry?.run) return;
     // If the engine cannot be reached, the node's next start reports that.
-    const ended = Promise.allSettled([entry.poweringOff, entry.run.powerOff()]).then(() => {
-      if (entry.poweringOff === ended) delete entry.poweringOff;
+    const ended = Promise.allSettled([this.#poweringOff.get(name), entry.run.powerOff()]).then(() => {
+      if (this.#poweringOff.get(name) === ended) this.#poweringOff.delete(name);
     });
-    entry.poweringOff = ended;
+    this.#poweringOff.set(name, ended);
   }
 
   /** Resolves when no Docker node is being powered off. */
   async poweredOff(): Promise<void> {
-    await Promise.all([...this.#entries.values()].map(({ poweringOff }) => poweringOff));
+    await Promise.all(this.#poweringOff.values());
   }
 
   #spawn(entry: Entry): Promise<void> {
@@ -162,8 +169,9 @@ export class ProcessTable<Program> {
 
   async #startRun(entry: Entry, run: HostedProcess): Promise<void> {
     const { plan, pki, connectEtcd, prepare } = this.#options;
-    const { launch, poweringOff } = entry;
+    const { launch } = entry;
     const { name, role } = entry.status;
+    const poweringOff = this.#poweringOff.get(name);
     const isCurrent = () => entry.run === run;
     const services: ProcessServices = { connectEtcd };
     if (poweringOff) await poweringOff;
@@ -179,9 +187,9 @@ export class ProcessTable<Program> {
       };
     const progress: Progress = (...report) => isCurrent() && this.#noteProgress(entry, ...report);
     const { runtime } = await run.start(launch ? { ...plan, launch } : plan, progress, services);
-    const { damage, message } = entry.status;
-    // An etcd member's disk may be full from the start.
-    const problem = entry.status.role === 'etcd' && message ? { message } : {};
+    const { damage, message, state } = entry.status;
+    // An etcd member's disk may be full from the start. After a `retry`, the message is that of the earlier failure.
+    const problem = role === 'etcd' && state !== 'failed' && message ? { message } : {};
     if (isCurrent())
       this.#update(entry, { state: 'running', ...problem, ...(runtime && { runtime }), ...(damage && { damage }) });
   }

@@ -51,5 +51,11 @@ export function startSimulatedCluster(
   parts: Omit<Parts<SimulatedHost>, 'host'> = {},
 ): SimulatedCluster {
   const cluster = startInProcessCluster({ ...parts, host: simulatedHost(host) });
-  return { ...cluster, simulation: cluster.host.simulation };
+  return {
+    ...cluster,
+    get config() {
+      return cluster.config;
+    },
+    simulation: cluster.host.simulation,
+  };
 }

@@ -20,23 +20,29 @@ export interface ThreadHost extends Host<StartProcess> {
 /** Opens a process's disk, whose contents survive restarts. */
 export type OpenDisk = (process: string) => Disk;
 
-/** A host's `spawn`, and `release` for its `close`. */
+/**
+ * A host's `spawn`, and `release` for its `close`. A killed process can do no more, but it must still be stopped:
+ * Node.js retains an abort signal that has listeners until it aborts, and with it the whole process.
+ */
 export function threadSpawner(conductor: Conductor) {
-  const runs: HostedProcess[] = [];
+  /** A node's machine may still be powering off, or be adopted by its successor, so it is stopped only at the end. */
+  const nodes: HostedProcess[] = [];
+  const release = (run: HostedProcess) => void run.stop().catch(() => {});
   return {
     spawn(host: ThreadHost, spec: ProcessSpec<StartProcess>): HostedProcess {
       const run = spawnInThread(host, conductor, spec);
+      if (spec.role === 'node') nodes.push(run);
       // etcd would write to its disk as it stops.
-      if (spec.role !== 'etcd') runs.push(run);
-      return run;
+      if (spec.role === 'node' || spec.role === 'etcd') return run;
+      return {
+        ...run,
+        kill() {
+          run.kill();
+          release(run);
+        },
+      };
     },
-    /**
-     * A killed process can do no more. But Node.js retains an abort signal that has listeners until it aborts, and with
-     * it the whole cluster.
-     */
-    release(): void {
-      for (const run of runs.splice(0)) run.stop().catch(() => {});
-    },
+    release: () => nodes.splice(0).forEach(release),
   };
 }
 

@@ -181,9 +181,11 @@ export class Simulation {
     // Each process has its own source, so that an extra draw in one does not affect the others.
     const random = seededRandom(Math.floor(this.random.next() * 2 ** 32));
     process.trace = new ProcessTrace(name, clock, random, {
-      append: (record) => this.#options.onTrace?.(record),
+      append: (record) => {
+        if (process.alive) this.#options.onTrace?.(record);
+      },
       arrived: (localId, record) => {
-        if (this.#options.onArrived) this.#options.onArrived(name, localId, record);
+        if (process.alive && this.#options.onArrived) this.#options.onArrived(name, localId, record);
         else process.trace.release(localId);
       },
     });
