@@ -322,7 +322,8 @@ describe.each<Setup>([
           faults.setTrouble('etcd-1', { delay: 7, loss: 0.3 });
           faults.setTrouble('node-1', { frozen: true });
           faults.setTrouble('kube-controller-manager-1', { skew: 1500 });
-          await createPod('web');
+          // The proposal may be among the lost messages.
+          await until(async () => [201, 409].includes((await createPod('web')).status));
           await wait(5000);
           faults.setTrouble('node-1', {});
           await until(() => isRunning('web'));
