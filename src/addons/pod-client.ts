@@ -4,6 +4,7 @@ import { RestClient } from '../client/index.ts';
 import type { ContainerHost } from '../cri/hosted-container.ts';
 import { every } from '../env/clock.ts';
 import type { Env } from '../env/env.ts';
+import { heartbeatClock } from '../env/heartbeat.ts';
 
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 const rereadIntervalMs = 60_000;
@@ -15,17 +16,24 @@ export async function podClient(
   userAgent: string,
 ): Promise<RestClient> {
   let token = await host.read(tokenPath);
-  const stop = every(env.clock, rereadIntervalMs, () => {
-    void host.read(tokenPath).then((fresh) => {
-      token = fresh ?? token;
-    });
-  });
+  async function reread(): Promise<void> {
+    token = (await host.read(tokenPath)) ?? token;
+  }
+  function send(input: Parameters<typeof env.network.fetch>[0], init: RequestInit | undefined): Promise<Response> {
+    const headers = new Headers(init?.headers);
+    if (token) headers.set('Authorization', `Bearer ${token.trim()}`);
+    return env.network.fetch(input, { ...init, headers });
+  }
+  const stop = every(heartbeatClock(env.clock), rereadIntervalMs, () => void reread());
   host.signal.addEventListener('abort', stop, { once: true });
   return new RestClient({
-    fetch: (input, init) => {
-      const headers = new Headers(init?.headers);
-      if (token) headers.set('Authorization', `Bearer ${token.trim()}`);
-      return env.network.fetch(input, { ...init, headers });
+    async fetch(input, init) {
+      const sent = token;
+      const response = await send(input, init);
+      if (response.status !== 401) return response;
+      // The token may have expired in time that was skipped.
+      await reread();
+      return token === sent ? response : send(input, init);
     },
     server,
     userAgent,

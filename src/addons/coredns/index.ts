@@ -12,6 +12,7 @@ import type { ContainerHost, DatagramPort } from '../../cri/hosted-container.ts'
 import { nameserversOf } from '../../cri/pod-files.ts';
 import { every, sleep } from '../../env/clock.ts';
 import type { Env } from '../../env/env.ts';
+import { heartbeatClock } from '../../env/heartbeat.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { podClient } from '../pod-client.ts';
 import { parseCorefile } from './corefile.ts';
@@ -126,7 +127,7 @@ export async function startCoreDns(env: Env, host: DnsHost | ContainerHost, apiS
   await load();
   if (text === undefined)
     host.log(`[ERROR] loading Corefile: open ${corefilePath}: no such file or directory; every query is refused`);
-  const stop = every(env.clock, reloadIntervalMs, () => void load());
+  const stop = every(heartbeatClock(env.clock), reloadIntervalMs, () => void load());
   signal.addEventListener('abort', stop, { once: true });
   // Only diagnoses read the lookups, so DNS works without that port.
   const record = 'pod' in host ? await serveLookups(env.clock, host).catch(() => undefined) : undefined;
