@@ -42,7 +42,6 @@ const areas: Record<string, string[]> = {
   mesh: [integration('test/integration/addons/istio/traffic')],
   'overlay network': [integration('test/integration/addons/flannel/hollow')],
   Prometheus: [spec('prometheus')],
-  'the library': [slow('src/bridge/library/library')],
   'drydock serve': [conformance('cli/serve')],
 };
 

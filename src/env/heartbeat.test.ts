@@ -139,10 +139,10 @@ test('a clock over real time reports its next work, and fires heartbeats too', a
   const clock = new ScaledClock(undefined, undefined, simulation);
   const fired: string[] = [];
   heartbeatClock(clock).after(100, () => fired.push('heartbeat'));
-  expect(clock.nextWork).toBeUndefined();
+  expect(clock.pendingWork()).toEqual([]);
   clock.after(500, () => fired.push('work'));
   await simulation.run(200);
-  expect(clock.nextWork).toBe(300);
+  expect(clock.pendingWork()).toEqual([300]);
   await simulation.run(300);
-  expect([fired, clock.nextWork]).toEqual([['heartbeat', 'work'], undefined]);
+  expect([fired, clock.pendingWork()]).toEqual([['heartbeat', 'work'], []]);
 });

@@ -87,12 +87,6 @@ export class ScaledClock implements Clock {
     return cluster + (Math.min(baseTime, until) - real) * Math.min(rate, this.#maxRate);
   }
 
-  /** The ms until its next timer that is not a heartbeat, if it has one. */
-  get nextWork(): number | undefined {
-    const due = this.#timers.nextWorkDue;
-    return due === undefined ? undefined : Math.max(0, due - this.#monotonic());
-  }
-
   /** The ms until each of its timers that is not a heartbeat. */
   pendingWork(): number[] {
     const now = this.#monotonic();

@@ -9,7 +9,7 @@ import { assembleCluster } from '../../cluster/assembly/assemble.ts';
 import { adminUser } from '../../cluster/config/plan.ts';
 import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
-import { type NodeHost, nodeHost } from '../../cluster/in-process/node-host.ts';
+import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { controllerManagerProcess } from '../../cluster/processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
@@ -32,7 +32,7 @@ import { headlessConfig, headlessPlan } from './plan.ts';
 import { servedApiServer } from './served-apiserver.ts';
 import { tuningFor } from './tuning.ts';
 
-export interface Headless extends Omit<InProcessCluster<NodeHost>, 'addNode' | 'removeNode'> {
+export interface Headless extends Omit<InProcessCluster, 'addNode' | 'removeNode'> {
   url: string;
   port: number;
   kubeconfig: string;

@@ -34,7 +34,7 @@ export async function startInRealTime(options: ServeOptions, stopped: AbortSigna
       for (let quietPolls = 0, seen = lastWrite; quietPolls < quietMs / pollMs; seen = lastWrite) {
         if (realClock.now() > deadline) return false;
         await sleep(realClock, pollMs, stopped);
-        const hasWork = !cluster.clock.paused && host.nextWork() <= horizon;
+        const hasWork = !cluster.clock.paused && (await host.pendingWork()).some((dueIn) => dueIn <= horizon);
         quietPolls = hasWork || lastWrite !== seen ? 0 : quietPolls + 1;
       }
       return true;

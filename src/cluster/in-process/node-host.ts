@@ -26,17 +26,12 @@ export interface NodeHostOptions {
   defersTrace?: boolean;
 }
 
-export interface NodeHost extends ThreadHost {
-  /** The ms of cluster time until the next timer of a process that is not a heartbeat. */
-  nextWork(): number;
-}
-
 export const nodeHost =
-  (options: NodeHostOptions = {}): OpenHost<NodeHost> =>
+  (options: NodeHostOptions = {}): OpenHost<ThreadHost> =>
   (context) =>
     createNodeHost(options, context);
 
-function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip }: HostContext): NodeHost {
+function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip }: HostContext): ThreadHost {
   const { openDisk = nullDisk, tracing = true } = options;
   const report = options.defersTrace ? queueMicrotask : (work: () => void) => work();
   const network = new LocalNetwork();
@@ -50,7 +45,7 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
     },
   });
   const { spawn, release } = threadSpawner(conductor);
-  const host: NodeHost = {
+  const host: ThreadHost = {
     clock,
     timers: clock.clock,
     random: systemRandom,
@@ -95,11 +90,8 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
       setFaultyClock(process.clock, clock.setting, faults);
       network.setFaults(name, faults);
     },
-    nextWork() {
-      const running = [...alive.values()].flatMap(({ clock, faults }) => (faults.frozen ? [] : clock));
-      return Math.min(...running.map(({ nextWork }) => nextWork ?? Number.POSITIVE_INFINITY));
-    },
-    pendingWork: async () => [...alive.values()].flatMap((process) => process.clock.pendingWork()),
+    pendingWork: async () =>
+      [...alive.values()].flatMap((process) => (process.faults.frozen ? [] : process.clock.pendingWork())),
     close() {
       release();
       clock.close();
