@@ -4,6 +4,8 @@
 
 import type { Clock, Cluster, CommandResult, Faults } from './drydock.d.ts';
 
+export type { CommandResult, ProcessFaults, ProcessStatus, RequestRule, Step, TraceEvent } from './drydock.d.ts';
+
 /** Starts a cluster in this process. Resolves when it can run pods, and its add-ons and manifests are in place. */
 export function startCluster(options: ClusterOptions & { time: 'virtual' }): Promise<TestCluster>;
 export function startCluster(options?: ClusterOptions & { time?: 'real' }): Promise<ServedCluster>;
@@ -13,16 +15,16 @@ export interface ClusterOptions {
   /** 'real' (default) serves HTTPS. 'virtual' passes only during calls of this API, and has no socket. */
   time?: 'real' | 'virtual';
   /** Hollow nodes, which simulate containers. Default: 2. */
-  nodes?: number | readonly NodeOptions[];
-  addons?: readonly string[];
+  nodes?: number | readonly NodeOptions[] | undefined;
+  addons?: readonly string[] | undefined;
   /** Paths of files or folders, YAML text of several lines, or objects. */
-  manifests?: readonly (string | URL | object)[];
+  manifests?: readonly (string | URL | object)[] | undefined;
   /** As kube-controller-manager's --controllers, such as ['*', '-replicaset-controller']. Default: all. */
-  controllers?: readonly string[];
+  controllers?: readonly string[] | undefined;
   /** Seeds generated names and the scheduler's tie-breaks, and in virtual time the whole run. */
-  seed?: number;
+  seed?: number | undefined;
   /** Where virtual time begins. Default: 2026-01-01T00:00:00Z. */
-  startTime?: Date | number;
+  startTime?: Date | number | undefined;
 }
 
 export interface NodeOptions {
@@ -35,9 +37,9 @@ export interface NodeOptions {
 
 export interface Client {
   /** Calls the API server with a path, such as '/api/v1/pods'. Rejects only if there is no response. */
-  fetch: (path: string, init?: RequestInit) => Promise<Response>;
+  fetch: (path: string | URL | Request, init?: RequestInit) => Promise<Response>;
   /** Runs a command line, with or without the word `kubectl`. A kubectl error resolves with a non-zero exit code. */
-  kubectl: (line: string | string[], options?: { stdin?: string }) => Promise<CommandResult>;
+  kubectl: (line: string | readonly string[], options?: { stdin?: string | undefined }) => Promise<CommandResult>;
 }
 
 export interface ServedClient extends Client {
@@ -74,7 +76,7 @@ export interface TestClock extends Pick<Clock, 'fastForward'> {
 
 export interface SettledOptions {
   /** Timers that are due later than this many ms do not count. Default: 5000. */
-  horizon?: number;
-  /** Rejects after this many ms of cluster time. Default: 300,000. */
-  timeout?: number;
+  horizon?: number | undefined;
+  /** Rejects after this many ms. Default: 300,000. */
+  timeout?: number | undefined;
 }

@@ -120,6 +120,7 @@ export class Conductor {
 
   /** Pauses the cluster when a component reaches a gate that matches `stops`, before it acts. Undefined clears it. */
   stopAt(stops: ((event: UnplacedEvent) => boolean) | undefined): void {
+    if (stops && typeof stops !== 'function') throw new TypeError('stopAt takes a function of the event');
     this.#stops = stops && withoutThrowing(stops);
     for (const keeper of this.#keepers.values()) keeper.hold(this.#heldNow());
   }

@@ -40,11 +40,7 @@ export class RulePolicy implements RequestFaultPolicy {
   /** Replaces the rules, and releases the watches that they no longer stall. */
   set(rules: readonly ActiveRule[]): void {
     this.#rules = rules;
-    for (const [info, { user, release }] of this.#stalls) {
-      if (this.#isStalled(user, info)) continue;
-      this.#stalls.delete(info);
-      release();
-    }
+    for (const [info, { user }] of this.#stalls) if (!this.#isStalled(user, info)) this.#release(info);
   }
 
   request(user: string, info: RequestInfo): Promise<RequestFault | undefined> | undefined {
@@ -58,7 +54,13 @@ export class RulePolicy implements RequestFaultPolicy {
     if (!this.#isStalled(user, info)) return undefined;
     // Further chunks queue behind the first.
     if (this.#stalls.has(info)) return undefined;
-    return { fault: 'stalledWatch', until: new Promise((release) => this.#stalls.set(info, { user, release })) };
+    const until = new Promise<void>((release) => this.#stalls.set(info, { user, release }));
+    return { fault: 'stalledWatch', until, abandon: () => this.#release(info) };
+  }
+
+  #release(info: RequestInfo): void {
+    this.#stalls.get(info)?.release();
+    this.#stalls.delete(info);
   }
 
   async #claimFirst(rules: (RequestFault & ActiveRule)[]): Promise<RequestFault | undefined> {

@@ -13,6 +13,8 @@ export interface WatchFault {
   fault: 'stalledWatch' | 'repeatedEvent' | 'brokenWatch' | 'expiredWatch';
   /** The chunk, and all after it, are held until this resolves. */
   until?: Promise<void>;
+  /** Called if the client leaves. It should resolve `until`, so that the held chunks are dropped. */
+  abandon?(): void;
 }
 
 /** Beyond this, the source is paused, and ends the watch as it does that of any slow client. */
@@ -25,6 +27,7 @@ export function withWatchFaults(source: PushSource, next: () => WatchFault | und
   let held = 0;
   let isCancelled = false;
   let hasFailed = false;
+  let abandon: WatchFault['abandon'];
 
   function hold(until: Promise<void> | undefined, write: () => unknown): boolean {
     held++;
@@ -48,6 +51,7 @@ export function withWatchFaults(source: PushSource, next: () => WatchFault | und
           const injected = next();
           if (!injected && held === 0) return sink.write(piece);
           const { fault, until } = injected ?? {};
+          abandon = injected?.abandon ?? abandon;
           if (fault === 'brokenWatch') return fail(until, () => sink.end(connectionLostError()));
           if (fault === 'expiredWatch')
             return fail(until, () => {
@@ -69,6 +73,7 @@ export function withWatchFaults(source: PushSource, next: () => WatchFault | und
     spareBytes: () => source.spareBytes?.(),
     cancel() {
       isCancelled = true;
+      abandon?.();
       source.cancel();
     },
   };

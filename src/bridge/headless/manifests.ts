@@ -4,8 +4,9 @@ import { fileURLToPath } from 'node:url';
 import type { KubectlIo } from '../../kubectl/io.ts';
 import type { KubeObject } from '../../kubectl/object.ts';
 import { waitForControllers } from '../../kubectl/recent-writes.ts';
-import { kustomized, parseObjects, readObjects } from '../../kubectl/resource/files.ts';
+import { type FileObject, kustomized, parseObjects, readObjects } from '../../kubectl/resource/files.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { pushTo } from '../../lib/maps.ts';
 import type { LocalKubectl } from './kubectl.ts';
 
 /** A path, YAML text of several lines, or an object. */
@@ -19,32 +20,43 @@ function phaseOf({ kind }: KubeObject): number {
   return kind.endsWith('WebhookConfiguration') ? 2 : 1;
 }
 
-async function readManifest(io: KubectlIo, manifest: Manifest, label: string): Promise<KubeObject[]> {
-  const source = manifest instanceof URL ? fileURLToPath(manifest) : manifest;
-  if (typeof source !== 'string') return [...parseObjects(JSON.stringify(source), label)];
-  if (source.includes('\n')) return [...parseObjects(source, label)];
-  const isKustomization = (await io.files.list(source))?.some((name) => kustomizationFiles.includes(name));
-  const { objects, errors } = await readObjects(io, [isKustomization ? kustomized + source : source]);
+async function readManifest(io: KubectlIo, manifest: Manifest, label: string): Promise<FileObject[]> {
+  const isUrl = manifest instanceof URL || (typeof manifest === 'string' && manifest.startsWith('file:'));
+  const given = isUrl ? fileURLToPath(manifest) : manifest;
+  if (typeof given !== 'string' || given.includes('\n')) {
+    const text = typeof given === 'string' ? given : JSON.stringify(given);
+    return [...parseObjects(text, label)].map((object) => ({ object, source: label }));
+  }
+  const isKustomization = (await io.files.list(given))?.some((name) => kustomizationFiles.includes(name));
+  const { objects, errors } = await readObjects(io, [isKustomization ? kustomized + given : given]);
   if (errors.length > 0) throw errors[0];
-  return objects.map(({ object }) => object);
+  return objects;
+}
+
+/** What `kubectl get` prints belongs to another cluster, and a server-side apply would refuse it. */
+function withoutIdentity({ metadata, ...object }: KubeObject): KubeObject {
+  const { uid: _uid, resourceVersion: _version, managedFields: _managers, ...rest } = metadata;
+  return { ...object, metadata: rest };
 }
 
 /** Applies them on the server, so that it can be repeated on a data directory. Rejects with kubectl's errors. */
 export async function applyManifests(kubectl: LocalKubectl, manifests: readonly Manifest[]): Promise<void> {
   const io: KubectlIo = { ...kubectl.io, stdout() {}, stderr() {} };
-  const objects: KubeObject[] = [];
+  const all: FileObject[] = [];
   try {
-    for (const [i, manifest] of manifests.entries())
-      objects.push(...(await readManifest(io, manifest, `manifests[${i}]`)));
+    for (const [i, manifest] of manifests.entries()) all.push(...(await readManifest(io, manifest, `manifests[${i}]`)));
   } catch (error) {
     throw new Error(`the manifests could not be read: ${messageOf(error)}`);
   }
   for (const phase of [0, 1, 2]) {
-    const items = objects.filter((object) => phaseOf(object) === phase);
-    if (items.length === 0) continue;
-    const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-    const { exitCode, stderr } = await kubectl.run('apply --server-side --force-conflicts -f -', { stdin });
-    if (exitCode !== 0) throw new Error(`the manifests could not be applied: ${stderr.trim()}`);
+    const bySource = new Map<string, KubeObject[]>();
+    for (const { object, source } of all)
+      if (phaseOf(object) === phase) pushTo(bySource, source, withoutIdentity(object));
+    for (const [source, items] of bySource) {
+      const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+      const { exitCode, stderr } = await kubectl.run('apply --server-side --force-conflicts -f -', { stdin });
+      if (exitCode !== 0) throw new Error(`${source} could not be applied: ${stderr.trim()}`);
+    }
   }
   await waitForControllers(io);
 }

@@ -7,16 +7,27 @@ import { join } from 'node:path';
 import type { ServedClient } from '../../../types/cluster.d.ts';
 import type { UserInfo } from '../../apiserver/request/context.ts';
 import { loadModule } from '../../env/load-module.ts';
+import { toFetchArguments } from '../../lib/http/http-link.ts';
 import { kubeconfig } from '../headless/kubeconfig.ts';
 import type { LocalKubectl } from '../headless/kubectl.ts';
 import type { TimeMode } from './time-mode.ts';
 
 export const notServed = "a cluster in virtual time has no socket: use its fetch, or leave out time: 'virtual'";
 
-/** Undefined for a URL of another server. */
-function pathOf(input: string, url: string | undefined): string | undefined {
+const serviceAccount = /^system:serviceaccount:(?<namespace>[^:]+):[^:]+$/;
+
+/** Those that the user's real credentials would have. */
+function impliedGroups(user: string): string[] {
+  const namespace = serviceAccount.exec(user)?.groups?.['namespace'];
+  const ofAccount = namespace ? ['system:serviceaccounts', `system:serviceaccounts:${namespace}`] : [];
+  return [...ofAccount, 'system:authenticated'];
+}
+
+/** Throws for a URL of another server. */
+function pathOf(input: string, url: string | undefined): string {
   if (input.startsWith('/')) return input;
-  return url !== undefined && input.startsWith(`${url}/`) ? input.slice(url.length) : undefined;
+  if (url !== undefined && input.startsWith(`${url}/`)) return input.slice(url.length);
+  throw new TypeError(`fetch takes a path, such as /api/v1/pods, not ${input}`);
 }
 
 export class Clients {
@@ -36,13 +47,22 @@ export class Clients {
 
   readonly authenticate = async (token: string): Promise<UserInfo | undefined> => this.#users.get(token);
 
+  /** Throws for a name that nobody here can have, because faults for it would never occur. */
+  checkUser(user: string): void {
+    const added = new Set([...this.#users.values()].map(({ name }) => name));
+    if (!added.has(user) && !String(user).startsWith('system:'))
+      throw new Error(
+        `unknown user ${JSON.stringify(user)}: call addUser first, or use ${[...added].join(', ')} or a name that begins with system:`,
+      );
+  }
+
   add(
     mode: TimeMode,
     user: string,
     groups: readonly string[],
   ): { client: ServedClient; kubectl(): Promise<LocalKubectl> } {
     const token = randomBytes(16).toString('hex');
-    this.#users.set(token, { name: user, uid: '', groups: [...groups, 'system:authenticated'], extra: {} });
+    this.#users.set(token, { name: user, uid: '', groups: [...groups, ...impliedGroups(user)], extra: {} });
     const index = this.#users.size;
 
     const send = (path: string, init: RequestInit = {}) => {
@@ -71,15 +91,20 @@ export class Clients {
     const client: Omit<ServedClient, 'kubeconfig'> = {
       fetch: async (input, init) => {
         this.#stopped.throwIfAborted();
-        const path = pathOf(String(input), mode.served?.url);
-        if (path === undefined) throw new TypeError(`fetch takes a path, such as /api/v1/pods, not ${input}`);
-        const response = await mode.during(() => send(path, init));
+        const request = input instanceof Request ? await toFetchArguments(input) : { url: String(input), init: {} };
+        const path = pathOf(request.url, mode.served?.url);
+        const response = await mode.during(async () => {
+          await mode.latency?.();
+          return send(path, { ...request.init, ...init });
+        });
         // The cluster's own responses only imitate the class.
         return new Response(response.body, response);
       },
       kubectl: async (line, { stdin } = {}) => {
         this.#stopped.throwIfAborted();
-        return mode.during(async (signal) => (await kubectl()).run(line, { stdin, signal }));
+        return mode.during(async (signal) =>
+          (await kubectl()).run(typeof line === 'string' ? line : [...line], { stdin, signal }),
+        );
       },
     };
     // Not enumerable, so that printing or copying a client neither writes the file nor throws.

@@ -25,7 +25,7 @@ export class Driver {
     this.#stopped = stopped;
   }
 
-  /** Runs the simulation until `work` has ended. Rejects after an hour of virtual time, or when the cluster stops. */
+  /** Runs the simulation until `work` has ended. Rejects after an hour of cluster time, or when the cluster stops. */
   async during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { signal, cancel } = timeoutSignal(this.#simulation.clock, maxWaitMs, this.#stopped);
     let fail!: (error: unknown) => void;
@@ -39,7 +39,7 @@ export class Driver {
       return await Promise.race([result, failed]);
     } catch (error) {
       const hasTimedOut = signal.aborted && !this.#stopped.aborted;
-      throw hasTimedOut ? new Error('the call did not end within an hour of virtual time') : error;
+      throw hasTimedOut ? new Error('the call did not end within an hour of cluster time') : error;
     } finally {
       cancel();
       this.#waits.delete(fail);

@@ -86,7 +86,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Served
   const api: Omit<ServedCluster, 'url' | 'kubeconfig'> = {
     ...admin.client,
     clock: clockOf(mode, stopped),
-    faults: cluster.faults,
+    faults: {
+      ...cluster.faults,
+      async setRequests(user, rules) {
+        clients.checkUser(user);
+        await cluster.faults.setRequests(user, rules);
+      },
+    },
     conductor: cluster.conductor,
     trace: cluster.trace,
     processes: cluster.processes,
@@ -95,7 +101,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Served
       if (!Array.isArray(groups)) throw new TypeError('the groups must be a list of names');
       return clients.add(mode, name, groups).client;
     },
-    async settled({ horizon = defaultHorizonMs, timeout = defaultTimeoutMs } = {}) {
+    async settled(given = {}) {
+      const { horizon = defaultHorizonMs, timeout = defaultTimeoutMs, ...unknown } = given;
+      if (typeof given !== 'object' || Object.keys(unknown).length > 0)
+        throw new TypeError(`settled takes { horizon, timeout }, not ${JSON.stringify(given)}`);
       checkDuration('horizon', horizon);
       checkDuration('timeout', timeout);
       stopped.throwIfAborted();

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import type { ClusterOptions, TestCluster } from '../../../types/cluster.d.ts';
@@ -53,10 +54,11 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
   test('manifests load in any order, and the garbage collector knows a new kind at once', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'drydock-manifests-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeFileSync(join(folder, 'crd.yaml'), widgets);
+    const exported = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: exported, uid: abc, resourceVersion: "5"}';
+    writeFileSync(join(folder, 'crd.yaml'), `${widgets}---\r\n\uFEFF${exported}`);
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w', namespace: 'shop' } };
     const namespace = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}';
-    const cluster = await start({ time, manifests: [widget, folder, namespace] });
+    const cluster = await start({ time, manifests: [widget, pathToFileURL(folder).href, namespace] });
     const began = cluster.clock.now();
     const [uid] = await column(cluster, 'widgets -n shop', '.metadata.uid');
     const ownerReferences = [{ apiVersion: widget.apiVersion, kind: widget.kind, name: 'w', uid }];
@@ -99,6 +101,13 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
     expect(await lines(controller, 'get configmap b -o name')).toEqual(['configmap/b']);
   });
 
+  test("a ServiceAccount's name brings its groups", async () => {
+    const cluster = await start({ time, nodes: 0 });
+    await lines(cluster, 'create clusterrolebinding ops --clusterrole=view --group=system:serviceaccounts:ops');
+    await cluster.settled();
+    expect((await cluster.addUser('system:serviceaccount:ops:op', []).fetch('/api/v1/pods')).status).toBe(200);
+  });
+
   test('etcd keeps its data when it is killed', async () => {
     const cluster = await start({ time, nodes: 0 });
     await lines(cluster, 'create configmap before');
@@ -134,7 +143,9 @@ describe.each(['real', 'virtual'] as const)('in %s time', (time) => {
   test('a bad manifest is refused with its cause', async () => {
     await expect(startCluster({ time, manifests: ['missing.yaml'] })).rejects.toThrow('"missing.yaml" does not exist');
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'empty' }, spec: {} };
-    await expect(startCluster({ time, manifests: [pod] })).rejects.toThrow('spec.containers: Required value');
+    await expect(startCluster({ time, manifests: [pod] })).rejects.toThrow(
+      /^manifests\[0\] could not be applied: .*spec.containers: Required value/,
+    );
   });
 
   test('fast-forwards add up, and a pause holds them up', async () => {
@@ -169,6 +180,14 @@ test('the kubeconfig reaches the cluster over HTTPS, until it stops', async () =
   expect([node.metadata.labels.disk, node.status.capacity.cpu]).toEqual(['ssd', '64']);
   await cluster.stop();
   expect(existsSync(kubeconfig)).toBe(false);
+});
+
+test('mistakes that would hang, or test nothing, are refused', async () => {
+  const cluster = await start({ time: 'virtual', nodes: 0 });
+  await expect(cluster.faults.setRequests('controler', [{ fault: 'error' }])).rejects.toThrow('call addUser first');
+  await expect(cluster.settled({ timeoutMs: 1 } as object)).rejects.toThrow('settled takes { horizon, timeout }');
+  vi.useFakeTimers();
+  await expect(startCluster()).rejects.toThrow('a cluster in real time needs real timers');
 });
 
 test('a seed gives the same names in both kinds of time', async () => {
@@ -232,6 +251,13 @@ describe('virtual time', () => {
     await cluster.clock.fastForward(2000);
     expect((await cluster.fetch(`${configMaps}/temporary`)).status).toBe(404);
     expect(new Date(cluster.clock.now()).toISOString()).toMatch(/^2030-05-01T01:00/);
+  });
+
+  test('passes for a test that polls', async () => {
+    const cluster = await start({ time: 'virtual' });
+    await lines(cluster, 'run web --image=nginx');
+    const phase = async () => (await (await cluster.fetch('/api/v1/namespaces/default/pods/web')).json()).status.phase;
+    await expect.poll(phase, { interval: 1, timeout: 20_000 }).toBe('Running');
   });
 
   test('stands still between calls', async () => {

@@ -11,6 +11,9 @@ const pollMs = 5;
 const quietMs = 100;
 
 export async function startInRealTime(options: ServeOptions, stopped: AbortSignal): Promise<TimeMode> {
+  // Vitest, Jest and Sinon mark their fake timers so.
+  if ('clock' in setTimeout)
+    throw new Error("a cluster in real time needs real timers: stop faking them, or pass time: 'virtual'");
   const cluster = await startHeadless(options);
   const { host, trace } = cluster;
   let lastWrite = realClock.now();

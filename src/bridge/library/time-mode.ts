@@ -14,6 +14,8 @@ export interface TimeMode {
   served?: { url: string; caBundle: string };
   /** Lets time pass for as long as `work` takes. The signal aborts if the wait is given up. */
   during<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  /** Precedes each call of `fetch`, so that time passes for a test that polls. */
+  latency?(): Promise<void>;
   /** A pause holds it up. */
   fastForward(milliseconds: number): Promise<void>;
   /** Resolves with whether the cluster became idle within `timeout`. */

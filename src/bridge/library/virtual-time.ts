@@ -8,14 +8,14 @@ import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
 import { controllerManagerProcess, tightLimits } from '../../cluster/processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
+import { sleep } from '../../env/clock.ts';
 import type { ServeOptions } from '../headless/options.ts';
 import { headlessConfig, headlessPlan } from '../headless/plan.ts';
 import { tuningFor } from '../headless/tuning.ts';
 import { Driver } from './driver.ts';
 import type { TimeMode } from './time-mode.ts';
 
-/** Cluster time is a sum of fractions, so it may fall this much short of a target. */
-const roundingMs = 0.01;
+const fetchLatencyMs = 1;
 
 export async function startInVirtualTime(
   options: ServeOptions,
@@ -52,13 +52,6 @@ export async function startInVirtualTime(
   await driver.during(() =>
     cluster.launch('etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'node'),
   );
-  const resumed = () =>
-    new Promise<void>((resolve) => {
-      const unsubscribe = cluster.clock.subscribe(() => {
-        unsubscribe();
-        resolve();
-      });
-    });
   return {
     cluster,
     clock: simulation.clock,
@@ -67,15 +60,10 @@ export async function startInVirtualTime(
       after: (milliseconds, callback) => simulation.after(milliseconds, callback),
       timerNow: () => simulation.now(),
     },
+    latency: () => sleep(simulation, fetchLatencyMs),
     during: (work) => driver.during(work),
-    async fastForward(milliseconds) {
-      const target = simulation.clock.now() + milliseconds;
-      const remaining = () => Math.max(0, target - simulation.clock.now());
-      do {
-        if (simulation.paused) await resumed();
-        await driver.inTurn(() => simulation.fastForward(remaining()));
-      } while (remaining() > roundingMs);
-    },
+    fastForward: (milliseconds) =>
+      cluster.clock.fastForward(milliseconds, (remaining) => driver.inTurn(() => simulation.fastForward(remaining))),
     settle: (horizon, limit) => driver.inTurn(() => simulation.runUntilIdle({ horizon, limit })),
   };
 }

@@ -1,5 +1,6 @@
 // Validates the rules that are passed to `faults.setRequests`, and fills in their defaults.
 
+import { resources } from '../../api/resources.ts';
 import { injectedErrors } from '../../apiserver/faults/request-faults.ts';
 import type { RequestRule } from '../../apiserver/faults/rule-policy.ts';
 import { isObject } from '../../lib/is-object.ts';
@@ -22,6 +23,26 @@ function requireOneOf(what: string, value: unknown, choices: readonly unknown[])
     throw new Error(`invalid ${what} ${JSON.stringify(value)}: choose from ${choices.join(', ')}`);
 }
 
+/** A custom resource may be defined later, so only wrong names of built-in ones can be refused. */
+function checkResource(given: unknown): void {
+  const refuse = (advice: string) => new Error(`invalid resource ${JSON.stringify(given)}: use ${advice}`);
+  if (typeof given !== 'string' || !resourceFormat.test(given))
+    throw refuse('the lower-case plural, such as pods or pods/status');
+  const [qualified = '', subresource] = given.split('/');
+  const [name, ...groupParts] = qualified.split('.');
+  const inGroup = resources.filter(({ group }) => groupParts.length === 0 || group === groupParts.join('.'));
+  const builtIn = inGroup.filter(({ plural }) => plural === name);
+  if (builtIn.length > 0) {
+    const known = builtIn.flatMap(({ subresources }) => subresources.map((each) => `${qualified}/${each.name}`));
+    if (subresource && !known.includes(given)) throw refuse([qualified, ...new Set(known)].join(' or '));
+    return;
+  }
+  const meant =
+    inGroup.find(({ singular, shortNames }) => [singular, ...shortNames].includes(name ?? '')) ??
+    resources.find(({ plural }) => plural === subresource);
+  if (meant) throw refuse(meant.plural);
+}
+
 function readRule(given: unknown): RequestRule {
   if (!isObject(given)) throw new Error("a rule must be an object, such as { fault: 'error' }");
   requireOneOf('fault', given['fault'], Object.keys(faults));
@@ -37,10 +58,7 @@ function readRule(given: unknown): RequestRule {
     for (const verb of verbs) requireOneOf(`${name} verb`, verb, fault.verbs);
     rule['verbs'] = [...verbs];
   }
-  if (resource !== undefined && !(typeof resource === 'string' && resourceFormat.test(resource)))
-    throw new Error(
-      `invalid resource ${JSON.stringify(resource)}: use the lower-case plural, such as pods or pods/status`,
-    );
+  if (resource !== undefined) checkResource(resource);
   if (times !== undefined && !(Number.isInteger(times) && (times as number) > 0))
     throw new Error(`invalid times ${JSON.stringify(times)}: must be a whole number from 1`);
   if (code !== undefined) requireOneOf('code', code, Object.keys(injectedErrors).map(Number));

@@ -4,7 +4,12 @@ import type { Simulation } from '../../env/simulated/simulation.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Host } from '../assembly/host.ts';
 
-export function simulatedClusterClock(simulation: Simulation): Host<unknown>['clock'] {
+export type SimulatedClusterClock = Host<unknown>['clock'] & {
+  /** `run` lets virtual time pass. By default, it fires every heartbeat. */
+  fastForward(milliseconds: number, run?: (milliseconds: number) => Promise<void>): Promise<void>;
+};
+
+export function simulatedClusterClock(simulation: Simulation): SimulatedClusterClock {
   const { clock } = simulation;
   const subscribers = new Set<() => void>();
 
@@ -31,11 +36,11 @@ export function simulatedClusterClock(simulation: Simulation): Host<unknown>['cl
     behind: 0,
     slowdown: 1,
     setRate: () => {},
-    async fastForward(milliseconds) {
+    async fastForward(milliseconds: number, run = (remaining: number) => simulation.run(remaining)) {
       const target = monotonic(clock) + milliseconds;
       do {
         while (simulation.paused && target > monotonic(clock)) await nextChange();
-        await simulation.run(Math.max(0, target - monotonic(clock)));
+        await run(Math.max(0, target - monotonic(clock)));
       } while (target > monotonic(clock));
     },
     subscribe,

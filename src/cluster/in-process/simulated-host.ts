@@ -7,11 +7,12 @@ import { seededRandom } from '../../env/random.ts';
 import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
 import { silentTrace } from '../../env/trace.ts';
 import type { OpenHost } from '../assembly/host.ts';
-import { simulatedClusterClock } from './simulated-cluster-clock.ts';
+import { type SimulatedClusterClock, simulatedClusterClock } from './simulated-cluster-clock.ts';
 import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';
 
 export interface SimulatedHost extends ThreadHost {
   readonly simulation: Simulation;
+  readonly clock: SimulatedClusterClock;
 }
 
 export interface SimulatedHostOptions extends Pick<SimulationOptions, 'seed' | 'latency' | 'faults'> {

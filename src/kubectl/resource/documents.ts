@@ -10,6 +10,8 @@ import type { Json } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { lineAt } from '../../lib/line-at.ts';
 
+/** kubectl parses each document by itself, so each may begin with a byte order mark, as after `cat` of several files. */
+const markAfterSeparator = /(?<=^---.*\r?\n)\uFEFF/gm;
 const keyColon = /:(\s|$)/;
 
 /** Translates a parser error to go-yaml's message, if it has an equivalent. */
@@ -40,7 +42,8 @@ export function yamlMessage(error: YAMLError, text: string): string {
 }
 
 /** Parses every document of `text`. Throws "error parsing <source>: error converting YAML to JSON: ..." */
-export function parseDocuments(text: string, source: string): Json[] {
+export function parseDocuments(content: string, source: string): Json[] {
+  const text = content.includes('\uFEFF') ? content.replace(markAfterSeparator, '') : content;
   if (/^\s*\{/.test(text)) {
     try {
       return [parseJson(text).value as Json];
