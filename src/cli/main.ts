@@ -9,9 +9,6 @@ if (isMainThread && Number.parseInt(process.version.slice(1), 10) < 26) {
   process.exit(1);
 }
 
-// Saves a third of the start from the second run on. The library leaves this choice to its user.
-(await import('node:module')).enableCompileCache();
-
 // Worker threads also start here, so that no bundle needs a second entry point.
 if (workerData?.check) await (await import('#page-commands')).pageCommands.checkJob(workerData.check);
 else if (workerData?.whatif) (await import('./whatif-worker.ts')).exposeSimulator(workerData.whatif);

@@ -205,10 +205,12 @@ class SegmentedLog implements Log {
   }
 
   append(data: Uint8Array): Promise<number> {
-    const index = this.next++;
     this.records = [];
     return this.work.run(async () => {
+      // A failed append uses no index, because recovery takes a gap for a lost record.
+      const index = this.next;
       await this.write(kinds.record, index, data);
+      this.next++;
       (this.segments[this.segments.length - 1] as Segment).last = index;
       return index;
     });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { type Disk, FullDiskError, interceptDisk } from '../env/disk.ts';
 import { withDiskFullFault } from '../env/full-disk.ts';
 import { randomInt, seededRandom } from '../env/random.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -148,4 +149,23 @@ test.each([1, 2, 3, 4])('reads never go back while disks fill and members restar
   expect(await put('n', '100')).toBe('ok');
   known = 100;
   for (const name of names) expect(await read(name)).toBe(true);
+});
+
+test('a snapshot that does not fit stops no writes, and leaves nothing behind', async () => {
+  let attempts = 0;
+  let device!: Disk;
+  const { simulation, client } = await startCluster({
+    count: 1,
+    config: { snapshotBytes: 20_000 },
+    wrap(_, disk) {
+      device = interceptDisk(disk, (operation) => operation());
+      const isManifest = (name: string) => /^snapshot\/[^/]+$/.test(name);
+      const refuse = () => Promise.reject(new FullDiskError()).finally(() => attempts++);
+      return { ...device, put: (name, bytes) => (isManifest(name) ? refuse() : device.put(name, bytes)) };
+    },
+  });
+  for (let i = 0; i < 60; i++) await simulation.finish(client.put(`k${i}`, 'x'.repeat(1000)));
+  await simulation.run(30_000);
+  expect(attempts).toBe(1);
+  expect((await simulation.finish(device.list())).filter((name) => name.startsWith('snapshot/'))).toEqual([]);
 });

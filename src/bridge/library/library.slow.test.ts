@@ -253,6 +253,16 @@ describe('virtual time', () => {
     expect(new Date(cluster.clock.now()).toISOString()).toMatch(/^2030-05-01T01:00/);
   });
 
+  test('replaces a pod however often it is deleted', async () => {
+    const cluster = await start({ time: 'virtual' });
+    await lines(cluster, 'create deployment web --image=nginx');
+    for (let round = 0; round < 50; round++) {
+      await cluster.fetch('/api/v1/namespaces/default/pods', { method: 'DELETE' });
+      await cluster.settled();
+      expect(await column(cluster, 'deployments', '.status.readyReplicas'), `round ${round}`).toEqual(['1']);
+    }
+  });
+
   test('passes for a test that polls', async () => {
     const cluster = await start({ time: 'virtual' });
     await lines(cluster, 'run web --image=nginx');

@@ -5,7 +5,7 @@ import { assembleCluster } from '../../cluster/assembly/assemble.ts';
 import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
 import { simulatedHost } from '../../cluster/in-process/simulated-host.ts';
 import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
-import { controllerManagerProcess, tightLimits } from '../../cluster/processes/kube-controller-manager.ts';
+import { controllerManagerProcess } from '../../cluster/processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
 import { sleep } from '../../env/clock.ts';
@@ -33,7 +33,6 @@ export async function startInVirtualTime(
       'kube-apiserver': apiServerProcess((env, server) => startApiServer(env, { ...server, authenticate })),
       'kube-controller-manager': controllerManagerProcess({
         ...manager,
-        workloadWritesPerSecond: tightLimits.workloadWritesPerSecond,
         leaderElect,
         controllers: enabledControllers,
       }),

@@ -9,7 +9,7 @@ import type { Clock } from '../../env/clock.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 
 const limits = {
-  workload: { burst: 30, perSecond: 10 },
+  workload: { burst: 120, perSecond: 10 },
   other: { burst: 200, perSecond: 5 },
 };
 /** Over twice what a pod costs in a rolling update that replaces one at a time. */

@@ -151,7 +151,7 @@ export async function openAuthority(now: number, saved?: KeyPairPem, name = 'kub
       extensions: [
         der.basicConstraints({ isCa: false }),
         der.keyUsage('digitalSignature', 'keyEncipherment'),
-        der.extendedKeyUsage(purposes),
+        ...(purposes.length > 0 ? [der.extendedKeyUsage(purposes)] : []),
         der.authorityKeyIdentifier(ca.keyId),
         ...extensions,
       ],

@@ -30,7 +30,7 @@ test('writes a whole record despite short writes', async () => {
   expect(records.map(({ data }) => data.length)).toEqual([100]);
 });
 
-test('a failed append leaves no bytes between the adjacent records', async () => {
+test('a failed append leaves no bytes or index between the adjacent records', async () => {
   const probe = await open(join(directory, 'probe'), 'w');
   const handles = Object.getPrototypeOf(probe) as { appendFile(bytes: Uint8Array): Promise<void> };
   await probe.close();
@@ -42,7 +42,7 @@ test('a failed append leaves no bytes between the adjacent records', async () =>
     throw Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   });
   await expect(log.append(new Uint8Array(100))).rejects.toEqual(new FullDiskError(directory));
-  await log.append(new Uint8Array([3]));
+  expect(await log.append(new Uint8Array([3]))).toBe(2);
   log.close();
   const records = await (await openFileDisk(directory).openLog('wal')).read();
   expect(records.map(({ data }) => [...data])).toEqual([[1], [3]]);

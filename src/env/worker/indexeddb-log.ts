@@ -86,7 +86,13 @@ export class IndexedDbLog implements BackingLog {
 
   async append(data: Uint8Array): Promise<number> {
     const index = this.next++;
-    await this.put(index, [data]);
+    try {
+      await this.put(index, [data]);
+    } catch (error) {
+      // A retry must not leave a gap, which recovery takes for a lost record.
+      if (this.next === index + 1) this.next = index;
+      throw error;
+    }
     return index;
   }
 

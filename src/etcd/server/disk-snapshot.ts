@@ -8,7 +8,7 @@
 // Invariant: all chunks of the latest manifest are on disk. Unreferenced blobs are deleted, old manifests first.
 
 import { withCrypto } from '../../env/crypto.ts';
-import { CorruptLogError, type Disk, locate } from '../../env/disk.ts';
+import { CorruptLogError, type Disk, FullDiskError, locate } from '../../env/disk.ts';
 import { concat, gunzip, gzip, isGzip } from '../../lib/encoding/bytes.ts';
 import { checksum, isIntact } from '../../lib/encoding/checksum.ts';
 import { encodeParts } from '../bytes.ts';
@@ -52,6 +52,11 @@ const checksumSize = 4;
 /** Chunks read concurrently. */
 const readAhead = 8;
 
+interface Target {
+  disk: Disk;
+  isCancelled(): boolean;
+}
+
 /** Whether a blob of a member's disk is a gzipped chunk. */
 export const isGzippedChunk = (name: string, blob: Uint8Array): boolean =>
   name.includes('snapshot/') && isGzip(blob.subarray(checksumSize));
@@ -78,14 +83,19 @@ export class DiskSnapshot {
   /** The log index of the latest snapshot, or 0. */
   index = 0;
   private readonly disk: Disk;
+  private readonly localDisk: Disk;
   private readonly compresses: boolean;
   private segments: Segment[] = [];
   /** Incremented to cancel a local snapshot in progress, such as when the leader sends one. */
   private replaced = 0;
 
-  /** `compresses` applies to writing. Both kinds of chunk are read. */
-  constructor(disk: Disk, compresses = false) {
+  /**
+   * `compresses` applies to writing. Both kinds of chunk are read. A local snapshot is optional, so if `disk` waits for
+   * space, pass the same disk without that as `localDisk`.
+   */
+  constructor(disk: Disk, compresses = false, localDisk = disk) {
     this.disk = disk;
+    this.localDisk = localDisk;
     this.compresses = compresses;
   }
 
@@ -135,25 +145,37 @@ export class DiskSnapshot {
     const mustCompressAll = this.compresses && this.segments.some(({ gzipped }) => !gzipped);
     const retained = mustCompressAll ? [] : this.segments.slice(0, segmentsToKeep(sizes, incoming, inUse));
     const isCancelled = () => this.replaced !== replaced;
-    const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), isCancelled);
-    if (isCancelled()) return false;
-    await this.finish(point, segment.pieces > 0 ? [...retained, segment] : retained, isCancelled);
-    return !isCancelled();
+    const target = { disk: this.localDisk, isCancelled };
+    try {
+      const segment = await this.writeSegment(point, parts(retained.at(-1)?.to ?? 0), target);
+      if (isCancelled()) return false;
+      await this.finish(point, segment.pieces > 0 ? [...retained, segment] : retained, target);
+      return !isCancelled();
+    } catch (error) {
+      if (error instanceof FullDiskError && this.index !== point.index) await this.discard(point, isCancelled);
+      throw error;
+    }
+  }
+
+  /** Leaves to the WAL the space that an unfinished snapshot has taken. */
+  private async discard({ index }: SnapshotPoint, isCancelled: () => boolean): Promise<void> {
+    for (const name of await this.disk.list())
+      if (name.startsWith(`${nameOf(index)}/`) && !isCancelled()) await this.disk.delete(name);
   }
 
   /** Writes a full snapshot, such as one from the leader or a backup. */
   async replace(point: SnapshotPoint, chunks: readonly string[]): Promise<void> {
     this.replaced++;
     const pieces = chunks.map((chunk) => [chunk]);
-    const isCancelled = () => false;
-    const segment = await this.writeSegment(point, pieces, isCancelled);
-    await this.finish(point, [segment], isCancelled);
+    const target = { disk: this.disk, isCancelled: () => false };
+    const segment = await this.writeSegment(point, pieces, target);
+    await this.finish(point, [segment], target);
   }
 
   private async writeSegment(
     { index, head }: SnapshotPoint,
     parts: Iterable<readonly string[]>,
-    isCancelled: () => boolean,
+    { disk, isCancelled }: Target,
   ): Promise<Segment> {
     const segment: Segment = { name: nameOf(index), pieces: 0, bytes: 0, to: head.currentRevision };
     if (this.compresses) segment.gzipped = true;
@@ -162,7 +184,7 @@ export class DiskSnapshot {
       const blob = this.compresses ? await compressBlob(plain) : plain;
       // The snapshot that replaces this one may have the same name.
       if (isCancelled()) break;
-      await this.put(`${segment.name}/${segment.pieces++}`, blob);
+      await this.put(disk, `${segment.name}/${segment.pieces++}`, blob);
       segment.bytes += plain.length;
       if (isCancelled()) break;
     }
@@ -170,11 +192,11 @@ export class DiskSnapshot {
   }
 
   /** Writes the manifest and deletes unreferenced blobs. */
-  private async finish(point: SnapshotPoint, segments: Segment[], isCancelled: () => boolean): Promise<void> {
+  private async finish(point: SnapshotPoint, segments: Segment[], { disk, isCancelled }: Target): Promise<void> {
     const { index, term, conf, head } = point;
     const name = nameOf(index);
     const manifest: Manifest = { index, term, conf, head, segments };
-    await this.put(name, encodeParts([JSON.stringify(manifest)], checksumSize));
+    await this.put(disk, name, encodeParts([JSON.stringify(manifest)], checksumSize));
     if (isCancelled()) return;
     this.index = index;
     this.segments = segments;
@@ -201,8 +223,8 @@ export class DiskSnapshot {
   }
 
   /** `blob` starts with space for its checksum. */
-  private put(name: string, blob: Uint8Array): Promise<void> {
+  private put(disk: Disk, name: string, blob: Uint8Array): Promise<void> {
     new DataView(blob.buffer).setUint32(0, checksum(blob.subarray(checksumSize)));
-    return this.disk.put(name, blob);
+    return disk.put(name, blob);
   }
 }

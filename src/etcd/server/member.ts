@@ -108,6 +108,8 @@ export class EtcdMember {
   private lostLeaderTicks = 0;
   /** The local time of the start, or of the last snapshot since then. */
   private snapshotAt = 0;
+  /** After a snapshot that did not fit, the next one waits until then. */
+  private snapshotRetryAt = 0;
 
   constructor(env: Env, config: EtcdMemberConfig) {
     this.env = env;
@@ -118,8 +120,9 @@ export class EtcdMember {
     this.timeout = baseRequestTimeoutMs + 2 * electionTicks * this.tick;
     this.incarnation = randomHex(env.random, 12);
     this.backend = new MemberBackend(this);
-    const disk = waitingForSpace(env.disk, env.clock, this.halting.signal, (error) => this.diskChanged(error));
-    this.storage = new Storage(disk, config.compressesDisk);
+    const { disk } = env;
+    const waitingDisk = waitingForSpace(disk, env.clock, this.halting.signal, (error) => this.diskChanged(error));
+    this.storage = new Storage(waitingDisk, config.compressesDisk, disk);
     this.leases = new LeaseKeeper(this);
     this.failed = new Promise((resolve) => {
       this.resolveFailed = resolve;
@@ -436,7 +439,7 @@ export class EtcdMember {
     const isOld = this.config.compressesDisk && this.now() - this.snapshotAt >= snapshotIntervalMs;
     // The WAL is empty while a lost disk is being rewritten.
     const limit = isOld ? 1 : Math.max(this.config.snapshotBytes ?? defaultSnapshotBytes, store.sizeInUse / 4);
-    if (storage.bytesSinceSnapshot < limit || storage.busy) return;
+    if (storage.bytesSinceSnapshot < limit || storage.busy || this.now() < this.snapshotRetryAt) return;
     // A leader's snapshot is pending: its configuration is installed, but its state is not.
     if (log.termAt(this.appliedPoint().index) === undefined) return;
     this.snapshotAt = this.now();
@@ -445,8 +448,9 @@ export class EtcdMember {
       .saveOwnSnapshot(this.appliedPoint(), snapshot, store.sizeInUse)
       .then((oldest) => store.forgetBuried(oldest))
       .catch((error: unknown) => {
-        // The next WAL write handles a deleted or full disk.
-        if (!(error instanceof LostDiskError || error instanceof FullDiskError)) this.fail(error);
+        if (error instanceof FullDiskError) this.snapshotRetryAt = this.now() + snapshotIntervalMs;
+        // The next WAL write handles a deleted disk.
+        else if (!(error instanceof LostDiskError)) this.fail(error);
       })
       .finally(() => snapshot.release());
   }

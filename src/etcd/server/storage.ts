@@ -38,6 +38,7 @@ const decoder = new TextDecoder();
 
 export class Storage {
   private readonly disk: Disk;
+  private readonly localDisk: Disk;
   private readonly compresses: boolean;
   private log!: Log;
   /** The last entry index of each WAL record. */
@@ -50,10 +51,12 @@ export class Storage {
   private replacing = false;
   private identityIsSealed = true;
 
-  constructor(disk: Disk, compresses = false) {
+  /** `localDisk` is for local snapshots: see DiskSnapshot. */
+  constructor(disk: Disk, compresses = false, localDisk = disk) {
     this.disk = disk;
+    this.localDisk = localDisk;
     this.compresses = compresses;
-    this.snapshot = new DiskSnapshot(disk, compresses);
+    this.snapshot = new DiskSnapshot(disk, compresses, localDisk);
   }
 
   /** Loads the WAL and snapshot. Rejects with CorruptLogError if anything is corrupt or missing. */
@@ -222,7 +225,7 @@ export class Storage {
     this.close();
     this.records = [];
     this.bytesSinceSnapshot = 0;
-    this.snapshot = new DiskSnapshot(this.disk, this.compresses);
+    this.snapshot = new DiskSnapshot(this.disk, this.compresses, this.localDisk);
   }
 
   /** Rewrites a running member's full state after its disk was deleted. */
