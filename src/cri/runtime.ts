@@ -37,6 +37,11 @@ export interface ContainerRuntime {
   containerClock?(containerId: string): Promise<ContainerClock | undefined>;
   /** Not part of CRI: whether a container with simulated timing passes its probes. Undefined for any other. */
   simulatedProbe?(containerId: string): Promise<boolean | undefined>;
+  /**
+   * Not part of CRI: calls back whenever a probe of the container may get another result than before. Returns a function
+   * that unsubscribes, or undefined if the runtime cannot tell.
+   */
+  onProbeChange?(containerId: string, callback: () => void): (() => void) | undefined;
   /** Changes resource limits of a running container. */
   updateContainerResources(containerId: string, resources: LinuxContainerResources): Promise<void>;
 

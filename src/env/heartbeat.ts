@@ -1,29 +1,32 @@
 // How a component tells work from heartbeats, so that a host knows when it is idle: see docs/contributing/internals.md.
 //
-// Invariant: a timer is work unless it is set on `heartbeatClock` or by a `Poll`. Whatever a heartbeat is going to do
-// about the present state must be visible as work until then.
+// Invariant: a timer is work unless it is set on `heartbeatClock`, by `afterInBackground` or by a `Poll`. Whatever a
+// heartbeat is going to do about the present state must be visible as work until then.
 
 import { monotonic } from '../lib/async/date-steps.ts';
 import type { Cancel, Clock } from './clock.ts';
+import type { TimerKind } from './timer-heap.ts';
 
 /** Sets timers that are not work. Its `monotonic` time leaves out skips, so a watchdog measures silence on it. */
 export const heartbeatClock = (clock: Clock): Clock => clock.heartbeats ?? clock;
 
+/** Sets a timer that nobody waits for, but that has an effect, and so is never skipped. */
+export function afterInBackground(clock: Clock, milliseconds: number, callback: () => void): Cancel {
+  const onTime = clock.heartbeats?.afterInBackground?.(milliseconds, callback);
+  return onTime ?? heartbeatClock(clock).after(milliseconds, callback);
+}
+
 /** Within this time after a fault, heartbeats have noticed it and turned it into work. */
 export const noticeMs = 30_000;
+/** Within this time after a fault ends, each informer has ended its backoff, and each kubelet has reported since. */
+export const recoveryMs = 75_000;
 /** Shorter than any stretch that a simulation skips. */
 const expectationStepMs = 5000;
 
 /** Counts as work from now on, for a change that only a heartbeat will notice. No heartbeat is skipped meanwhile. */
-export function expectWork(clock: Pick<Clock, 'after'>, milliseconds = noticeMs): Cancel {
-  let cancel: Cancel;
-  function step(remaining: number): void {
-    cancel = clock.after(Math.min(remaining, expectationStepMs), () => {
-      if (remaining > expectationStepMs) step(remaining - expectationStepMs);
-    });
-  }
-  step(milliseconds);
-  return () => cancel();
+export function expectWork(clock: Pick<Clock, 'after'>, milliseconds: number): void {
+  if (milliseconds <= 0) return;
+  clock.after(Math.min(milliseconds, expectationStepMs), () => expectWork(clock, milliseconds - expectationStepMs));
 }
 
 /**
@@ -34,6 +37,7 @@ export class Poll {
   readonly #clock: Clock;
   readonly #callback: () => void;
   #isWork = false;
+  #idleKind: Exclude<TimerKind, 'work'> = 'heartbeat';
   /** In monotonic time. */
   #due: number | undefined;
   #disarm: Cancel | undefined;
@@ -43,8 +47,9 @@ export class Poll {
     this.#callback = callback;
   }
 
-  /** Calls back once after this delay, instead of when it was due. */
-  schedule(milliseconds: number): void {
+  /** Calls back once after this delay, instead of when it was due. `idleKind` is what it is while nothing is pending. */
+  schedule(milliseconds: number, idleKind: Exclude<TimerKind, 'work'> = 'heartbeat'): void {
+    this.#idleKind = idleKind;
     this.#due = monotonic(this.#clock) + milliseconds;
     this.#arm(milliseconds);
   }
@@ -68,12 +73,18 @@ export class Poll {
 
   #arm(milliseconds: number): void {
     this.#disarm?.();
-    const heartbeats = this.#isWork ? undefined : this.#clock.heartbeats;
-    const cancel = (heartbeats ?? this.#clock).after(milliseconds, () => {
+    const fire = () => {
       this.cancel();
       this.#callback();
-    });
-    const unsubscribe = heartbeats?.onSkip?.(() => this.#rearm());
+    };
+    if (this.#isWork) this.#disarm = this.#clock.after(milliseconds, fire);
+    else if (this.#idleKind === 'background') this.#disarm = afterInBackground(this.#clock, milliseconds, fire);
+    else this.#armHeartbeat(milliseconds, fire);
+  }
+
+  #armHeartbeat(milliseconds: number, fire: () => void): void {
+    const cancel = heartbeatClock(this.#clock).after(milliseconds, fire);
+    const unsubscribe = this.#clock.heartbeats?.onSkip?.(() => this.#rearm());
     this.#disarm = () => {
       cancel();
       unsubscribe?.();

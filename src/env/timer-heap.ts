@@ -1,5 +1,5 @@
 // A heap of timers, ordered by due time and then by creation. Every clock is built on it.
-// Heartbeats are kept apart, so that it knows when the next work is due.
+// Each kind of timer is kept apart, so that it knows when the next work is due.
 
 import { fixHeap } from '../lib/heap.ts';
 import type { Cancel } from './clock.ts';
@@ -12,51 +12,54 @@ interface Timer {
 
 const maxCancelledWithoutSweep = 64;
 
-export type TimerKind = 'work' | 'heartbeat';
+/** Only work is waited for, and only heartbeats are skipped: see heartbeat.ts. */
+export type TimerKind = 'work' | 'background' | 'heartbeat';
 
 export class TimerHeap {
-  readonly #work = new Heap();
-  readonly #heartbeats = new Heap();
+  readonly #heaps: Record<TimerKind, Heap> = { work: new Heap(), background: new Heap(), heartbeat: new Heap() };
   #seq = 0;
 
   /** Due time of the next timer, or undefined. */
   get nextDue(): number | undefined {
-    return this.#earlier().head?.due;
+    return this.#earliest().head?.due;
   }
 
-  /** Due time of the next timer that is not a heartbeat, or undefined. */
-  get nextWorkDue(): number | undefined {
-    return this.#work.head?.due;
+  nextDueOf(kind: TimerKind): number | undefined {
+    return this.#heaps[kind].head?.due;
   }
 
-  /** Due times of the timers that are not heartbeats, in no order. */
+  /** Due times of the work, in no order. */
   workDue(): number[] {
-    return this.#work.due();
+    return this.#heaps.work.due();
   }
 
   add(due: number, callback: () => void, kind: TimerKind = 'work'): Cancel {
-    return (kind === 'work' ? this.#work : this.#heartbeats).add({ due, seq: this.#seq++, callback });
+    return this.#heaps[kind].add({ due, seq: this.#seq++, callback });
   }
 
   /** Removes and returns the next timer that is due at `now`, if any. */
   take(now: number): (() => void) | undefined {
-    return this.#earlier().take(now);
+    return this.#earliest().take(now);
   }
 
   postponeHeartbeats(milliseconds: number): void {
-    this.#heartbeats.postpone(milliseconds);
+    this.#heaps.heartbeat.postpone(milliseconds);
   }
 
   clear(): void {
-    this.#work.clear();
-    this.#heartbeats.clear();
+    for (const heap of Object.values(this.#heaps)) heap.clear();
   }
 
-  #earlier(): Heap {
-    const work = this.#work.head;
-    const heartbeat = this.#heartbeats.head;
-    return heartbeat && (!work || isEarlier(heartbeat, work)) ? this.#heartbeats : this.#work;
+  #earliest(): Heap {
+    const { work, background, heartbeat } = this.#heaps;
+    return earlierHeap(earlierHeap(work, background), heartbeat);
   }
+}
+
+function earlierHeap(a: Heap, b: Heap): Heap {
+  const first = a.head;
+  const second = b.head;
+  return second && (!first || isEarlier(second, first)) ? b : a;
 }
 
 class Heap {

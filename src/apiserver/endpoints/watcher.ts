@@ -4,7 +4,7 @@
 // more than `queueLimit` pending events is terminated.
 
 import type { Clock } from '../../env/clock.ts';
-import { heartbeatClock } from '../../env/heartbeat.ts';
+import { heartbeatClock, Poll } from '../../env/heartbeat.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { ByteSink, PushSource } from '../request/push.ts';
 import { asApiError } from '../request/respond.ts';
@@ -29,6 +29,8 @@ import type { Selection } from './selection.ts';
 const queueLimit = 10_000;
 const bookmarkPeriodMs = 60_000;
 const defaultTimeoutMs = 30 * 60_000;
+/** client-go's minWatchTimeout. */
+const minInformerTimeoutMs = 5 * 60_000;
 const chunkTarget = 64 * 1024;
 
 export interface WatchEnvironment {
@@ -107,7 +109,11 @@ export class Watcher implements Listener, EventSink, PushSource {
     }
     const seconds = options.timeoutSeconds ?? 0;
     const timeoutMs = seconds > 0 ? seconds * 1000 : defaultTimeoutMs;
-    this.#cancels.push(heartbeatClock(clock).after(timeoutMs, () => this.#timedOut()));
+    // An informer resumes its watch at once, so it makes no difference if a skip ends that late.
+    const isInformer = options.allowWatchBookmarks && timeoutMs >= minInformerTimeoutMs;
+    const timeout = new Poll(clock, () => this.#timedOut());
+    timeout.schedule(timeoutMs, isInformer ? 'heartbeat' : 'background');
+    this.#cancels.push(() => timeout.cancel());
     if (options.allowWatchBookmarks) this.#scheduleBookmark();
     const abort = () => this.end();
     signal.addEventListener('abort', abort, { once: true });

@@ -1,7 +1,7 @@
 // The one way to put a cluster together. The page, `drydock serve`, the library, figures, lesson checks, `whatif`,
 // assignments and tests differ only in the parts that they pass.
 
-import { expectWork } from '../../env/heartbeat.ts';
+import { expectWork, noticeMs, recoveryMs } from '../../env/heartbeat.ts';
 import type { ProcessIntent } from '../../env/intent.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { randomHex } from '../../env/random.ts';
@@ -115,7 +115,8 @@ export function assembleCluster<Program, H extends Host<Program>>(
   const plan: ClusterPlan = { ...assembly.plan, config, credentials };
 
   function record(component: string, ...intents: ProcessIntent[]): void {
-    if (intents.some(({ type }) => silencingFaults.includes(type))) expectWork(host.timers);
+    if (intents.some(({ type }) => silencingFaults.includes(type))) expectWork(host.timers, noticeMs);
+    if (intents.some(({ type }) => type === 'reconnected' || type === 'healed')) expectWork(host.timers, recoveryMs);
     const traceId = randomHex(host.random, 32);
     const span = { traceId, spanId: traceId.slice(16) };
     const causes = [{ reason: 'sandbox' }];

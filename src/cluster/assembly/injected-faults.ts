@@ -1,5 +1,6 @@
 // The faults that are injected into a cluster: keeps them, records them in the trace, and has the host apply them.
 
+import { expectWork, recoveryMs } from '../../env/heartbeat.ts';
 import type { ProcessIntent } from '../../env/intent.ts';
 import { loadModule } from '../../env/load-module.ts';
 import { type ProcessFaults, readProcessFaults } from '../../env/process-faults.ts';
@@ -50,6 +51,7 @@ export class InjectedFaults<Program> {
       kill: (name) => this.#kill(this.#known(name, racks())),
       start: (name) => {
         this.#known(name, racks());
+        expectWork(host.timers, recoveryMs);
         for (const node of nodesInRack(table.config, name)) void table.start(node);
         // Only its kubelet can start a static pod's process.
         void table.start(nodeOfProcess(table.config, name)?.name ?? name);

@@ -3,6 +3,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
+import { formatMicroTime } from '../../api/time.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import type { Faults } from '../cluster.ts';
 import { defaultClusterConfig, replicasOfEach } from '../config/config.ts';
@@ -39,10 +40,14 @@ async function open(start = startSmall) {
   onTestFinished(() => cluster.stop());
   const { simulation, faults } = cluster;
 
-  async function send(method: string, path: string, body?: object) {
+  /** Sends a request without running the simulation, as a timer must. */
+  const request = (method: string, path: string, body?: object) => {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-    const init = { method, headers: { 'content-type': type }, body: body && JSON.stringify(body) };
-    const response = await simulation.finish(cluster.fetch(path, init));
+    return cluster.fetch(path, { method, headers: { 'content-type': type }, body: body && JSON.stringify(body) });
+  };
+
+  async function send(method: string, path: string, body?: object) {
+    const response = await simulation.finish(request(method, path, body));
     const result = await simulation.finish(response.json());
     expect(response.ok, result.message).toBe(true);
     return result;
@@ -58,8 +63,10 @@ async function open(start = startSmall) {
   await settle();
   const get = (path: string) => send('GET', path);
   const list = async (path: string) => (await get(path)).items;
-  return { simulation, faults, send, get, list, settle };
+  return { simulation, faults, request, send, get, list, settle };
 }
+
+type Opened = Awaited<ReturnType<typeof open>>;
 
 const container = { name: 'web', image: 'nginx', resources: { requests: { cpu: '100m' } } };
 const pod = (spec = {}) => ({ metadata: { name: 'web' }, spec: { containers: [container], ...spec } });
@@ -74,6 +81,28 @@ const deployment = {
     },
   },
 };
+
+/** A pod that runs `script` with a volume at /data. */
+const scriptPod = (script: string, probes = {}, volume: object = { emptyDir: {} }) =>
+  pod({
+    containers: [
+      {
+        name: 'web',
+        image: 'busybox',
+        command: ['sh', '-c', script],
+        volumeMounts: [{ name: 'data', mountPath: '/data' }],
+        ...probes,
+      },
+    ],
+    volumes: [{ name: 'data', ...volume }],
+    nodeName: 'node-1',
+  });
+/** A probe whose exit code is in /data/code. */
+const codeProbe = (periodSeconds: number) => ({
+  exec: { command: ['sh', '-c', 'exit $(cat /data/code)'] },
+  periodSeconds,
+});
+const readyCondition = ({ status }: Node | Pod) => status?.conditions?.find(({ type }) => type === 'Ready');
 
 describe('a cluster is idle', () => {
   test('as soon as a rollout is complete, although its progress deadline has not passed', async () => {
@@ -131,15 +160,50 @@ describe('a cluster is idle', () => {
     expect((await get(`${quotas}/pods`)).status.used.pods).toBe('0');
   });
 
+  test.each<[string, (faults: Required<Faults>) => void, (faults: Required<Faults>) => void]>([
+    ['a cut', (faults) => faults.cut('node-1', '*'), (faults) => faults.heal('node-1', '*')],
+    ['a kill', (faults) => faults.kill('node-1'), (faults) => faults.start('node-1')],
+    [
+      'a freeze',
+      (faults) => faults.setTrouble('node-1', { frozen: true }),
+      (faults) => faults.setTrouble('node-1', {}),
+    ],
+  ])('only after a node has recovered from %s, even with a short horizon', async (_, inject, end) => {
+    const { simulation, faults, get } = await open();
+    inject(faults);
+    await simulation.run(4 * minute);
+    end(faults);
+    await simulation.runUntilIdle({ horizon: 5000, limit: 5 * minute });
+    expect(readyCondition(await get(`${nodes}/node-1`))?.status).toBe('True');
+  });
+
   test('only after a probe has noticed what a script did', async () => {
     const { send, get, settle } = await open();
-    const command = ['sh', '-c', 'echo 0 > /data/code; sleep 600; echo 1 > /data/code; sleep infinity'];
-    const volumeMounts = [{ name: 'data', mountPath: '/data' }];
-    const livenessProbe = { exec: { command: ['sh', '-c', 'exit $(cat /data/code)'] }, periodSeconds: 20 };
-    const containers = [{ name: 'web', image: 'busybox', command, livenessProbe, volumeMounts }];
-    await send('POST', pods, pod({ containers, volumes: [{ name: 'data', emptyDir: {} }], restartPolicy: 'Never' }));
+    const script = 'echo 0 > /data/code; sleep 600; echo 1 > /data/code; sleep infinity';
+    await send('POST', pods, scriptPod(script, { readinessProbe: codeProbe(120) }));
     expect(await settle()).toBeGreaterThan(10 * minute);
-    expect((await get(`${pods}/web`)).status.containerStatuses[0].state).toHaveProperty('terminated');
+    expect(isReady(await get(`${pods}/web`))).toBe(false);
+  });
+
+  test('only after a failing probe has noticed a repair', async () => {
+    const { send, get, settle } = await open();
+    const script = 'echo 1 > /data/code; sleep 62; echo 0 > /data/code; sleep infinity';
+    await send('POST', pods, scriptPod(script, { readinessProbe: codeProbe(5) }));
+    await settle();
+    expect(isReady(await get(`${pods}/web`))).toBe(true);
+  });
+
+  test.each([
+    ['a script loops for ever', scriptPod('while true; do date; sleep 5; done')],
+    ['a probe keeps failing', scriptPod('echo 1 > /data/code; sleep infinity', { readinessProbe: codeProbe(5) })],
+    [
+      'a probe writes a file',
+      scriptPod('sleep infinity', { livenessProbe: { exec: { command: ['sh', '-c', 'date > /data/seen'] } } }),
+    ],
+  ])('although %s', async (_, manifest) => {
+    const { send, settle } = await open();
+    await send('POST', pods, manifest);
+    expect(await settle()).toBeLessThan(15_000);
   });
 
   test('only after another replica has taken over from a killed leader', async () => {
@@ -183,30 +247,218 @@ describe('a fast-forward', () => {
       expect(Date.parse(spec.renewTime) + spec.leaseDurationSeconds * 1000).toBeGreaterThan(simulation.now());
     expect(await list('/api/v1/events')).toEqual([]);
   });
+});
 
-  test('evicts the pods of a killed node when a run does', async () => {
-    async function evictionTime(method: 'run' | 'fastForward') {
-      const { simulation, faults, send, get, settle } = await open();
+/** Sets a case up, and returns a function that reads its outcome. */
+type Case = (cluster: Opened) => Promise<() => Promise<unknown>>;
+
+/** A time in an outcome. Heartbeats may be in another phase after a skip, so it may differ by `toleranceMs`. */
+class Moment {
+  readonly time: number;
+  readonly toleranceMs: number;
+
+  constructor(timestamp: string | undefined, toleranceMs = 0) {
+    this.time = Date.parse(timestamp ?? '');
+    this.toleranceMs = toleranceMs;
+  }
+}
+
+expect.addEqualityTesters([
+  (a, b) => (a instanceof Moment && b instanceof Moment ? Math.abs(a.time - b.time) <= a.toleranceMs : undefined),
+]);
+
+/** A kubelet's period, and the node controller's. */
+const nodePhaseMs = 16_000;
+/** A kubelet syncs each pod once a minute. */
+const syncPhaseMs = 70_000;
+
+const nodeOutcome =
+  ({ get }: Opened, name = 'node-1', toleranceMs = nodePhaseMs) =>
+  async () => {
+    const ready = readyCondition(await get(`${nodes}/${name}`));
+    return { status: ready?.status, since: new Moment(ready?.lastTransitionTime, toleranceMs) };
+  };
+
+const podOutcome =
+  ({ get }: Opened, toleranceMs = 0) =>
+  async () => {
+    const web: Pod = await get(`${pods}/web`);
+    const ready = readyCondition(web);
+    const restarts = web.status?.containerStatuses?.[0]?.restartCount;
+    return { status: ready?.status, since: new Moment(ready?.lastTransitionTime, toleranceMs), restarts };
+  };
+
+const watchCase =
+  (query: string, toleranceMs: number): Case =>
+  async ({ simulation, request }) => {
+    const response = await simulation.finish(request('GET', `${pods}?watch=1&${query}`));
+    let endedAt: string | undefined;
+    void response.text().then(() => {
+      endedAt = new Date(simulation.now()).toISOString();
+    });
+    return async () => ({ hasEnded: endedAt !== undefined, at: new Moment(endedAt, toleranceMs) });
+  };
+
+/** Each has a name, what its outcome includes, and its steps. */
+const cases: [string, object, Case][] = [
+  [
+    'a node is killed',
+    { isEvicted: true },
+    async ({ faults, send, get, settle }) => {
       await send('POST', pods, pod({ nodeName: 'node-1' }));
       await settle();
       faults.kill('node-1');
-      await simulation[method](10 * minute);
-      return Date.parse((await get(`${pods}/web`)).metadata.deletionTimestamp);
-    }
-    const expected = await evictionTime('run');
-    expect(expected).not.toBeNaN();
-    expect(await evictionTime('fastForward')).toBe(expected);
-  });
+      return async () => {
+        const { deletionTimestamp } = (await get(`${pods}/web`)).metadata;
+        return { isEvicted: deletionTimestamp !== undefined, at: new Moment(deletionTimestamp) };
+      };
+    },
+  ],
+  [
+    "a node's clock is set back",
+    { status: 'True' },
+    async (cluster) => {
+      cluster.faults.setTrouble('node-1', { skew: 10 * minute });
+      await cluster.simulation.run(20_000);
+      cluster.faults.setTrouble('node-1', {});
+      return nodeOutcome(cluster);
+    },
+  ],
+  [
+    'a cut is healed',
+    { status: 'True' },
+    async (cluster) => {
+      cluster.faults.cut('node-1', '*');
+      await cluster.simulation.runUntilIdle({ horizon: 5000, limit: 5 * minute });
+      cluster.faults.heal('node-1', '*');
+      return nodeOutcome(cluster);
+    },
+  ],
+  ...['node-1', 'kube-controller-manager-1'].map((name): [string, object, Case] => [
+    `${name} is frozen for five minutes`,
+    { status: 'True' },
+    async (cluster) => {
+      cluster.faults.setTrouble(name, { frozen: true });
+      cluster.simulation.after(5 * minute, () => cluster.faults.setTrouble(name, {}));
+      return nodeOutcome(cluster);
+    },
+  ]),
+  [
+    'a client stops renewing the Lease of its Node',
+    { status: 'Unknown' },
+    async (cluster) => {
+      const { simulation, request, send } = cluster;
+      const nodeLeases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
+      const metadata = { name: 'fake' };
+      const lease = () => ({ metadata, spec: { renewTime: formatMicroTime(simulation.now()) } });
+      await send('POST', nodes, { metadata, status: { conditions: [{ type: 'Ready', status: 'True' }] } });
+      await send('POST', nodeLeases, lease());
+      for (let ms = 10_000; ms <= 100_000; ms += 10_000)
+        simulation.after(ms, () => void request('PATCH', `${nodeLeases}/fake`, lease()));
+      return nodeOutcome(cluster, 'fake');
+    },
+  ],
+  [
+    "a client overwrites a Node's status",
+    { status: 'True' },
+    async (cluster) => {
+      const status = { conditions: [{ type: 'Ready', status: 'False' }] };
+      cluster.simulation.after(5 * minute, () => void cluster.request('PATCH', `${nodes}/node-1/status`, { status }));
+      return nodeOutcome(cluster);
+    },
+  ],
+  [
+    'a container crashes',
+    { status: 'False', restarts: 7 },
+    async (cluster) => {
+      await cluster.send('POST', pods, scriptPod('false'));
+      return podOutcome(cluster, 1000);
+    },
+  ],
+  [
+    'a script breaks a slow probe',
+    { restarts: 1 },
+    async (cluster) => {
+      const script = 'echo 0 > /data/code; sleep 125; echo 1 > /data/code; sleep infinity';
+      await cluster.send('POST', pods, scriptPod(script, { livenessProbe: codeProbe(120) }));
+      return podOutcome(cluster);
+    },
+  ],
+  [
+    'a script breaks a probe that has been skipped',
+    { status: 'False' },
+    async (cluster) => {
+      const script = 'echo 0 > /data/code; sleep 500; echo 1 > /data/code; sleep infinity';
+      await cluster.send('POST', pods, scriptPod(script, { readinessProbe: codeProbe(45) }));
+      return podOutcome(cluster);
+    },
+  ],
+  [
+    'another container breaks a probe',
+    { status: 'False' },
+    async (cluster) => {
+      const manifest = scriptPod('echo 0 > /data/code; sleep infinity', { readinessProbe: codeProbe(60) });
+      const command = ['sh', '-c', 'sleep 200; echo 1 > /data/code; sleep infinity'];
+      const [web] = manifest.spec.containers;
+      const containers = [web, { ...web, name: 'writer', command, readinessProbe: undefined }];
+      await cluster.send('POST', pods, { ...manifest, spec: { ...manifest.spec, containers } });
+      return podOutcome(cluster);
+    },
+  ],
+  [
+    'the ConfigMap that a probe reads is changed',
+    { status: 'False' },
+    async (cluster) => {
+      const { simulation, request, send } = cluster;
+      const configMaps = inDefault('configmaps');
+      await send('POST', configMaps, { metadata: { name: 'code' }, data: { code: '0' } });
+      const volume = { configMap: { name: 'code' } };
+      await send('POST', pods, scriptPod('sleep infinity', { readinessProbe: codeProbe(60) }, volume));
+      simulation.after(100_000, () => void request('PATCH', `${configMaps}/code`, { data: { code: '1' } }));
+      return podOutcome(cluster, syncPhaseMs);
+    },
+  ],
+  [
+    'a probe keeps failing',
+    { reason: 'Unhealthy' },
+    async ({ send, list }) => {
+      await send('POST', pods, scriptPod('echo 1 > /data/code; sleep infinity', { readinessProbe: codeProbe(70) }));
+      return async () => {
+        const [{ reason, count }] = await list(`${inDefault('events')}?fieldSelector=reason=Unhealthy`);
+        return { reason, count };
+      };
+    },
+  ],
+  [
+    'a script loops for ever',
+    { lines: 10 },
+    async ({ simulation, request, send }) => {
+      await send('POST', pods, scriptPod('while true; do date; sleep 95; done'));
+      return async () => {
+        const response = await simulation.finish(request('GET', `${pods}/web/log`));
+        const log = await simulation.finish(response.text());
+        return { log, lines: log.trim().split('\n').length };
+      };
+    },
+  ],
+  ['a watch has a timeout', { hasEnded: true }, watchCase('timeoutSeconds=120', 0)],
+  [
+    "an informer's watch has a timeout",
+    { hasEnded: true },
+    watchCase('timeoutSeconds=400&allowWatchBookmarks=true', 15 * minute),
+  ],
+];
 
-  test('restarts a crashing container as often as a run does', async () => {
-    async function restarts(method: 'run' | 'fastForward') {
-      const { simulation, send, get } = await open();
-      await send('POST', pods, pod({ containers: [{ name: 'web', image: 'busybox', command: ['false'] }] }));
-      await simulation[method](20 * minute);
-      return (await get(`${pods}/web`)).status.containerStatuses[0].restartCount;
-    }
-    expect(await restarts('fastForward')).toBe(await restarts('run'));
-  });
+test.each(cases)('a skip does not change what happens when %s', async (_, expected, setUp) => {
+  async function outcomeOf(method: 'run' | 'fastForward') {
+    const cluster = await open();
+    const read = await setUp(cluster);
+    await cluster.simulation[method](15 * minute);
+    return read();
+  }
+  const unskipped = await outcomeOf('run');
+  expect(unskipped).toMatchObject(expected);
+  expect(await outcomeOf('fastForward')).toEqual(unskipped);
 });
 
 test('an autoscaler is work until it has scaled up, and again until its stabilization window has passed', async () => {

@@ -27,10 +27,8 @@ export interface Container {
   timing?: ContainerTiming | undefined;
   /** Shared by the hosted programs that exec runs in it. */
   execHost?: ContainerHost;
-  /** Whether a probe, a hook or a user has run a command in it. */
-  hasRunExec?: boolean;
-  /** Ends the wait for its probes to notice a change. */
-  cancelExpectation?: Cancel;
+  /** Called whenever a probe may get another result than before. */
+  probeListeners: Set<() => void>;
   /** Sends SIGTERM to the running program. */
   terminate?: () => void;
   startOptions?: cri.StartOptions | undefined;
@@ -46,6 +44,11 @@ export function newContainer(config: cri.ContainerConfig, status: cri.ContainerS
     timer: undefined,
     ignoresTerm: false,
     program: undefined,
+    probeListeners: new Set(),
     onExit: [],
   };
+}
+
+export function notifyProbes({ probeListeners }: Container): void {
+  for (const listener of probeListeners) listener();
 }

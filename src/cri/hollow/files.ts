@@ -19,6 +19,8 @@ export class HollowFiles {
   /** Directories that commands have created in the pods' own volumes. */
   private readonly directories = new Set<string>();
   readonly host: FileStore;
+  /** Called with the host path of a file or directory that is being changed. */
+  onChange: ((path: string) => void) | undefined;
 
   constructor(host: FileStore) {
     this.host = host;
@@ -36,6 +38,7 @@ export class HollowFiles {
 
   /** Removes a directory recursively. */
   remove(directory: string): void {
+    this.onChange?.(directory);
     for (const path of this.files.keys()) if (path.startsWith(`${directory}/`)) this.files.delete(path);
     for (const path of this.directories) if (isWithin(path, directory)) this.directories.delete(path);
   }
@@ -55,6 +58,7 @@ export class HollowFiles {
     const target = resolveMount(mounts, path);
     if (!target || target.readonly) return;
     const hostPath = cleanPath(target.hostPath);
+    this.onChange?.(hostPath);
     if (podVolumes.test(hostPath)) this.directories.add(hostPath);
     else if (!this.host.isDirectory(hostPath)) this.host.put(hostPath, undefined).catch(() => {}); // no write errors
   }
@@ -74,6 +78,7 @@ export class HollowFiles {
   async writeMounted(mounts: readonly Mount[], write: { file: string; content: string; append: boolean }) {
     const target = resolveMount(mounts, write.file);
     if (!target || target.readonly) return;
+    this.onChange?.(target.hostPath);
     const added = new TextEncoder().encode(write.content);
     // A loop that logs to a PVC must not store the whole file again for each line.
     if (write.append && isWithin(target.hostPath, '/disks')) return this.host.append(target.hostPath, added);

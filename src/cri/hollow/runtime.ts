@@ -12,11 +12,12 @@ import type { Duplex } from '../../lib/socket.ts';
 import { EventStream } from '../event-stream.ts';
 import type { ContainerHost, HostedContainers } from '../hosted-container.ts';
 import { execHosted, execProgramName } from '../hosted-exec.ts';
+import { isWithin } from '../node-files.ts';
 import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
 import { CommandRunner } from './commands/runner.ts';
-import { type Container, type ContainerTiming, newContainer } from './container.ts';
+import { type Container, type ContainerTiming, newContainer, notifyProbes } from './container.ts';
 import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
@@ -79,6 +80,11 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
       end: (container, exitCode) => this.end(container, exitCode),
       onServingChange: (container) => this.onServingChange?.(this.podUidOf(container)),
     });
+    files.onChange = (path) => {
+      const overlaps = ({ hostPath }: cri.Mount) => isWithin(path, hostPath) || isWithin(hostPath, path);
+      for (const container of this.containers.values())
+        if (container.probeListeners.size > 0 && container.config.mounts.some(overlaps)) notifyProbes(container);
+    };
   }
 
   /** Whether all containers of a pod serve requests. One without simulated timing does while it runs. */
@@ -253,6 +259,13 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
   async simulatedProbe(containerId: string): Promise<boolean | undefined> {
     const container = this.containers.get(containerId);
     return container?.timing && isServing(container);
+  }
+
+  onProbeChange(containerId: string, callback: () => void): (() => void) | undefined {
+    const container = this.containers.get(containerId);
+    if (!container || container.program) return undefined;
+    container.probeListeners.add(callback);
+    return () => container.probeListeners.delete(callback);
   }
 
   async stopContainer(containerId: string, timeoutSeconds: number): Promise<void> {
@@ -451,7 +464,6 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     if (container.status.state === 'exited') return;
     container.timer?.();
     container.timer = undefined;
-    container.cancelExpectation?.();
     const { status } = container;
     status.state = 'exited';
     status.exitCode = exitCode;

@@ -6,9 +6,8 @@
 import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
 import { parseDuration } from '../../api/time.ts';
 import type { Clock } from '../../env/clock.ts';
-import { expectWork } from '../../env/heartbeat.ts';
 import type { ContainerConfig, StartOptions } from '../runtime.ts';
-import type { Container, ContainerTiming } from './container.ts';
+import { type Container, type ContainerTiming, notifyProbes } from './container.ts';
 import type { Sandbox } from './hosting.ts';
 
 /** Undefined if the pod has none of the annotations. One that is missing or invalid counts as 0. */
@@ -70,12 +69,11 @@ export class TimedRunner {
       return;
     }
     container.timer = clock.after(shutdownMs, () => end(container, 0));
-    // Its probes begin to fail.
-    container.cancelExpectation = expectWork(clock);
   }
 
   #setPhase(container: Container, timing: ContainerTiming, phase: ContainerTiming['phase']): void {
     timing.phase = phase;
+    notifyProbes(container);
     this.#parts.onServingChange(container);
   }
 }

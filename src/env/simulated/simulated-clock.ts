@@ -4,23 +4,29 @@
 // so it costs nothing however long it stands; timers that fall due together fire in the order of their due times.
 
 import type { Cancel, Clock } from '../clock.ts';
+import type { TimerKind } from '../timer-heap.ts';
+
+export interface BaseClock extends Clock {
+  after(milliseconds: number, callback: () => void, kind?: TimerKind): Cancel;
+}
 
 interface Timer {
   due: number;
   callback: () => void;
+  kind: TimerKind | undefined;
   /** Removes it from the simulation's heap. */
   disarm?: Cancel | undefined;
 }
 
 export class SimulatedClock implements Clock {
-  readonly #base: Clock;
+  readonly #base: BaseClock;
   readonly #timers = new Set<Timer>();
   #offset = 0;
   #stoppedAt: number | undefined;
   #latest = Number.NEGATIVE_INFINITY;
 
   /** `base` is the simulation's virtual time, without date steps. */
-  constructor(base: Clock) {
+  constructor(base: BaseClock) {
     this.#base = base;
   }
 
@@ -29,8 +35,13 @@ export class SimulatedClock implements Clock {
     return this.#latest;
   }
 
-  after(milliseconds: number, callback: () => void): Cancel {
-    const timer: Timer = { due: this.now() + Math.max(0, milliseconds), callback };
+  /** How long it will wait for its base, after it was set back. */
+  get waitMs(): number {
+    return this.#stoppedAt === undefined ? Math.max(0, this.#latest - (this.#base.now() + this.#offset)) : 0;
+  }
+
+  after(milliseconds: number, callback: () => void, kind?: TimerKind): Cancel {
+    const timer: Timer = { due: this.now() + Math.max(0, milliseconds), callback, kind };
     this.#timers.add(timer);
     this.#arm(timer);
     return () => {
@@ -56,11 +67,12 @@ export class SimulatedClock implements Clock {
   #arm(timer: Timer): void {
     timer.disarm?.();
     if (this.#stoppedAt !== undefined) return;
-    timer.disarm = this.#base.after(timer.due - this.#offset - this.#base.now(), () => {
+    const fire = () => {
       this.#timers.delete(timer);
       // Rounding may leave the base a fraction short.
       this.#latest = Math.max(this.#latest, timer.due);
       timer.callback();
-    });
+    };
+    timer.disarm = this.#base.after(timer.due - this.#offset - this.#base.now(), fire, timer.kind);
   }
 }

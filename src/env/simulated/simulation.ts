@@ -9,7 +9,8 @@
 // Virtual time never stops, so the network and disks work during a pause. Cluster time and the clocks of processes do.
 //
 // `fastForward` and `runUntilIdle` skip the stretches in which only heartbeats are due. Heartbeats and their watchdogs
-// run on a time that stands still during a skip, so none of them finds that another is late.
+// run on a time that stands still during a skip, so none of them finds that another is late. They run for a while before
+// a skip, to notice what the last work did, and after it, to renew what the next work may read.
 
 import { type DateStep, type TimeSync, withStep } from '../../lib/async/date-steps.ts';
 import type { Cancel, Clock, HeartbeatClock } from '../clock.ts';
@@ -22,10 +23,10 @@ import { nextMacrotask } from '../macrotask.ts';
 import type { ProcessFaults } from '../process-faults.ts';
 import { ProcessTrace, type StampedRecord } from '../process-trace.ts';
 import { type Random, seededRandom } from '../random.ts';
-import { TimerHeap } from '../timer-heap.ts';
+import { TimerHeap, type TimerKind } from '../timer-heap.ts';
 import { createMemoryBlocks } from './memory-blocks.ts';
 import { nestedWork } from './nested.ts';
-import { SimulatedClock } from './simulated-clock.ts';
+import { type BaseClock, SimulatedClock } from './simulated-clock.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 
 export interface SimulationOptions {
@@ -51,6 +52,10 @@ interface Process {
   alive: boolean;
   time: SimulatedClock;
   heartbeatTime: SimulatedClock;
+  /** The skipped ms in which its clock stood still. It would have missed their heartbeats anyway, and so is late. */
+  missedMs: number;
+  /** Cancels the timer for the moment at which its clock, having been set back, runs again. */
+  cancelWait?: Cancel | undefined;
   faults: ProcessFaults;
 }
 
@@ -65,12 +70,16 @@ export interface IdleOptions {
   limit: number;
   /** Ends the run early. It is checked after every event. */
   until?: (() => boolean) | undefined;
-  /** False if nobody compares a Lease with the date, as no component does. Stretches are then skipped to their end. */
-  catchesUp?: boolean | undefined;
+  /** True if nothing outside the cluster reads or writes meanwhile. Idle stretches are then skipped whole. */
+  isIsolated?: boolean | undefined;
 }
 
 /** The end of an idle stretch is not skipped. Every Lease is renewed in this time, and so has not expired by its date. */
 const catchUpMs = 11_000;
+/** A shorter timer that a heartbeat causes, such as the delivery of its request, belongs to that heartbeat. */
+const maxHeartbeatStepMs = 1000;
+/** Clocks are sums of fractions. */
+const roundingMs = 0.01;
 
 export class VirtualTimeoutError extends Error {}
 
@@ -80,12 +89,13 @@ export class Simulation {
   readonly network: SimulatedNetwork;
   readonly timeSync = this.#timeSyncWhile(() => true);
   /** Virtual time without date steps. */
-  readonly #base: Clock = { now: () => this.#now, after: (ms, callback) => this.after(ms, callback) };
+  readonly #base: BaseClock = { now: () => this.#now, after: (ms, callback, kind) => this.#add(ms, callback, kind) };
   /** For heartbeats outside any process. Their time is virtual time without date steps and skips. */
   readonly heartbeats: HeartbeatClock = {
     now: () => this.#now - this.#idleSkipped,
     after: (ms, callback) => this.#events.add(this.#now + Math.max(0, ms), callback, 'heartbeat'),
     onSkip: (callback) => this.#onSkip(callback),
+    afterInBackground: (ms, callback) => this.#add(ms, callback, 'background'),
   };
   readonly #clusterTime = new SimulatedClock(this.#base);
   readonly #clusterHeartbeatTime = new SimulatedClock(this.heartbeats);
@@ -104,6 +114,9 @@ export class Simulation {
   #skipped = 0;
   #idleSkipped = 0;
   #paused = false;
+  /** Whether only heartbeats caused what is running now. */
+  #isInHeartbeat = false;
+  #lastWorkAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: SimulationOptions = {}) {
     orderCrypto();
@@ -141,6 +154,7 @@ export class Simulation {
         now: () => heartbeatTime.now(),
         after: (ms, callback) => heartbeatTime.after(ms, callback),
         onSkip: (callback) => this.#onSkip(() => isAlive() && callback()),
+        afterInBackground: (ms, callback) => time.after(ms, callback, 'background'),
       },
     };
   }
@@ -167,7 +181,18 @@ export class Simulation {
 
   /** Schedules something outside any process: a fault, a check. */
   after(milliseconds: number, callback: () => void): Cancel {
-    return this.#events.add(this.#now + Math.max(0, milliseconds), callback);
+    return this.#add(milliseconds, callback);
+  }
+
+  #add(milliseconds: number, callback: () => void, kind?: TimerKind): Cancel {
+    const due = this.#now + Math.max(0, milliseconds);
+    if (this.#isInHeartbeat && milliseconds < maxHeartbeatStepMs) return this.#events.add(due, callback, kind);
+    const work = () => {
+      this.#isInHeartbeat = false;
+      this.#lastWorkAt = this.#now;
+      callback();
+    };
+    return this.#events.add(due, work, kind);
   }
 
   /** Brings up a process: a new incarnation if that name ran before (kill it first). */
@@ -175,7 +200,7 @@ export class Simulation {
     if (this.#processes.get(name)?.alive) throw new Error(`${name} is running; kill it first`);
     const time = new SimulatedClock(this.#base);
     const heartbeatTime = new SimulatedClock(this.heartbeats);
-    const process = { name, alive: true, time, heartbeatTime, faults: {} } as Process;
+    const process = { name, alive: true, time, heartbeatTime, missedMs: 0, faults: {} } as Process;
     this.#setClock(process);
     const clock = this.#clockOf(time, heartbeatTime, () => process.alive);
     // Each process has its own source, so that an extra draw in one does not affect the others.
@@ -213,6 +238,7 @@ export class Simulation {
     process.alive = false;
     process.time.stop();
     process.heartbeatTime.stop();
+    process.cancelWait?.();
     this.network.down(name);
   }
 
@@ -244,18 +270,23 @@ export class Simulation {
     for (const process of this.#processes.values()) if (process.alive) this.#setClock(process);
   }
 
-  #setClock({ time, heartbeatTime, faults: { frozen, skew = 0 } }: Process): void {
+  #setClock(process: Process): void {
+    const { time, heartbeatTime, missedMs } = process;
+    const { frozen, skew = 0 } = process.faults;
     const clusterTime = this.#clusterTime.now();
     if (frozen) {
       time.stop();
       heartbeatTime.stop();
     } else if (this.#paused) {
       time.stop(clusterTime + skew);
-      heartbeatTime.stop(clusterTime + skew - this.#idleSkipped);
+      heartbeatTime.stop(clusterTime + skew - this.#idleSkipped + missedMs);
     } else {
       time.run(clusterTime - this.#now + skew);
-      heartbeatTime.run(clusterTime - this.#now + skew);
+      heartbeatTime.run(clusterTime - this.#now + skew + missedMs);
     }
+    process.cancelWait?.();
+    // The end of the wait is work, since the process's heartbeats resume then.
+    process.cancelWait = time.waitMs > roundingMs ? this.after(time.waitMs, () => this.#setClock(process)) : undefined;
   }
 
   /** The gates of a process, for a conductor. */
@@ -289,8 +320,7 @@ export class Simulation {
   /** Like `run`, but skips the stretches in which only heartbeats are due. */
   async fastForward(milliseconds: number): Promise<void> {
     const end = this.#now + milliseconds;
-    // The caller may have done something that only a heartbeat notices, such as ceasing to renew a Lease.
-    await this.run(Math.min(milliseconds, noticeMs));
+    await this.#settle();
     await this.#runSkipping(() => false, end);
   }
 
@@ -299,27 +329,33 @@ export class Simulation {
    * takes no virtual time if the simulation is idle already. False if the limit passes or `until` holds first.
    */
   async runUntilIdle(options: IdleOptions): Promise<boolean> {
-    const { horizon = Number.POSITIVE_INFINITY, limit, until, catchesUp } = options;
+    const { horizon = Number.POSITIVE_INFINITY, limit, until, isIsolated } = options;
     const end = this.#now + limit;
     const isIdle = () => {
-      const due = this.#events.nextWorkDue;
+      const due = this.#events.nextDueOf('work');
       return due === undefined || due > this.#now + horizon;
     };
     await this.#settle();
-    await this.#runSkipping(() => isIdle() || until?.() === true, end, catchesUp);
+    await this.#runSkipping(() => isIdle() || until?.() === true, end, isIsolated);
     return isIdle();
   }
 
-  /** The ms until each delivery, and each timer that is not a heartbeat. */
+  /** The ms until each delivery, and each timer that is work. */
   pendingWork(): number[] {
     return this.#events.workDue().map((due) => due - this.#now);
   }
 
-  async #runSkipping(isDone: () => boolean, end: number, catchesUp = true): Promise<void> {
+  async #runSkipping(isDone: () => boolean, end: number, isIsolated = false): Promise<void> {
+    const before = isIsolated ? 0 : noticeMs;
+    const after = isIsolated ? 0 : catchUpMs;
+    // Like any work, the caller may have done something that only a heartbeat notices, such as ceasing to renew a Lease.
+    this.#lastWorkAt = this.#now;
     while (!isDone()) {
-      const idleMs = Math.min(this.#events.nextWorkDue ?? end, end) - this.#now;
+      const next = Math.min(this.#events.nextDueOf('work') ?? end, this.#events.nextDueOf('background') ?? end, end);
+      const idleMs = next - this.#now;
       // A paused cluster has no heartbeats to skip.
-      if (idleMs >= catchUpMs + 1 && !this.#paused) this.#skip(Math.floor(catchesUp ? idleMs - catchUpMs : idleMs));
+      const maySkip = !this.#paused && this.#now >= this.#lastWorkAt + before;
+      if (maySkip && idleMs >= catchUpMs + 1) this.#skip(Math.floor(idleMs - after));
       const due = this.#events.nextDue;
       if (due === undefined || due > end) {
         this.#now = end;
@@ -333,6 +369,11 @@ export class Simulation {
     this.#now += milliseconds;
     this.#idleSkipped += milliseconds;
     this.#events.postponeHeartbeats(milliseconds);
+    for (const process of this.#processes.values()) {
+      if (!process.alive || !(process.faults.frozen || process.cancelWait)) continue;
+      process.missedMs += milliseconds;
+      this.#setClock(process);
+    }
     // A listener subscribes again.
     for (const listener of [...this.#skipListeners]) listener();
   }
@@ -357,8 +398,10 @@ export class Simulation {
 
   async #advance(): Promise<void> {
     this.#now = Math.max(this.#now, this.#events.nextDue as number);
+    this.#isInHeartbeat = true;
     for (let event = this.#events.take(this.#now); event; event = this.#events.take(this.#now)) event();
     await this.#settle();
+    this.#isInHeartbeat = false;
   }
 
   /** Drains microtasks, and waits for pending Web Crypto calls, imports and nested simulations. */

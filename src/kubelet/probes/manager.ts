@@ -118,6 +118,7 @@ export class ProbeManager {
       containerClock: (containerId) => runtime.containerClock?.(containerId).catch(() => undefined),
       probeOnce: (containerId, deadline) =>
         runProbe({ runtime, os, container, containerId, podIp: this.options.podIp(uid), deadline }, probe),
+      onProbeChange: (containerId, callback) => runtime.onProbeChange?.(containerId, callback),
       onAllowanceExceeded: () =>
         this.options.event(
           entry.pod,

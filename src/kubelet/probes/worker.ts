@@ -8,10 +8,10 @@ import type { Container, Pod, Probe } from '../../api/generated/types.ts';
 import { allContainersCouldRestart, shouldRestart } from '../../api/validation/pods/restart-rules.ts';
 import type { ContainerClock } from '../../cri/container-clock.ts';
 import { ProbeClock } from '../../cri/probe-clock.ts';
-import type { ContainerStatus } from '../../cri/runtime.ts';
+import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import type { Cancel, Clock } from '../../env/clock.ts';
-import { heartbeatClock } from '../../env/heartbeat.ts';
-import { since } from '../../lib/async/date-steps.ts';
+import { Poll } from '../../env/heartbeat.ts';
+import { monotonic, since } from '../../lib/async/date-steps.ts';
 import type { ProbeVerdict } from '../pods/compute-actions.ts';
 import type { ProbeResult } from './prober.ts';
 
@@ -37,6 +37,7 @@ export interface ProbeWorkerOptions {
   pendingStart?(containerId: string): Promise<void> | undefined;
   containerClock?(containerId: string): Promise<ContainerClock | undefined> | undefined;
   probeOnce(containerId: string, deadline?: AbortSignal): Promise<ProbeResult>;
+  onProbeChange?: ContainerRuntime['onProbeChange'];
   onAllowanceExceeded?(): void;
   onResult(containerId: string, result: ProbeResult): void;
   onVerdict(containerId: string, verdict: ProbeVerdict): void;
@@ -59,7 +60,14 @@ const firstReadinessProbe = { dueMs: 100, retryMs: 200, ageShare: 0.25 };
 
 export class ProbeWorker {
   private readonly options: ProbeWorkerOptions;
-  private timer: Cancel | undefined;
+  private readonly timer: Poll;
+  /** When the timer is due, in monotonic time. */
+  private dueAt = 0;
+  /** Set while the runtime reports what may change the last result. */
+  private unsubscribe: Cancel | undefined;
+  /** Whether the last probe changed its own input, as by writing a file. */
+  private hasSideEffect = false;
+  private hasErrored = false;
   private stopped = false;
   private probing = false;
   private containerId = '';
@@ -75,6 +83,7 @@ export class ProbeWorker {
 
   constructor(options: ProbeWorkerOptions) {
     this.options = options;
+    this.timer = new Poll(options.clock, () => void this.run());
     this.verdict = initialVerdict[options.kind];
     this.adoptReportedVerdict();
     this.schedule(0);
@@ -116,26 +125,44 @@ export class ProbeWorker {
   stop(): void {
     this.stopped = true;
     this.probeClock?.reset();
-    this.timer?.();
+    this.timer.cancel();
+    this.unsubscribe?.();
   }
 
-  private schedule(milliseconds: number): void {
-    this.timer?.();
+  /** Without `idleKind`, the probe is work. */
+  private schedule(milliseconds: number, idleKind?: 'heartbeat' | 'background'): void {
     if (this.stopped) return;
-    // A runtime that changes the result of a passing probe calls `expectWork`.
-    const isStable = milliseconds > 0 && this.verdict === 'success' && this.lastResult === 'success';
-    const clock = isStable ? heartbeatClock(this.options.clock) : this.options.clock;
-    this.timer = clock.after(milliseconds, () => {
-      this.probing = true;
-      void this.doProbe()
-        .then((next) => {
-          this.probing = false;
-          if (next !== undefined) this.schedule(next);
-        })
-        .catch(() => {
-          this.probing = false;
-          this.schedule(this.period());
-        });
+    this.dueAt = monotonic(this.options.clock) + milliseconds;
+    this.timer.setPending(idleKind === undefined);
+    this.timer.schedule(milliseconds, idleKind);
+  }
+
+  private async run(): Promise<void> {
+    const lateMs = Math.max(0, monotonic(this.options.clock) - this.dueAt);
+    this.probing = true;
+    const next = await this.doProbe().catch(() => this.period());
+    this.probing = false;
+    if (next === undefined) return;
+    const idleKind = next === this.period() ? this.idleKind() : undefined;
+    // The probes that a skip left out would have kept this rhythm.
+    this.schedule(idleKind === 'heartbeat' ? next - (Math.floor(lateMs) % next) : next, idleKind);
+  }
+
+  /** What kind of timer the next probe is until its input changes. Undefined if it is work anyway. */
+  private idleKind(): 'heartbeat' | 'background' | undefined {
+    const repeatsVerdict = this.verdict === this.lastResult;
+    if (repeatsVerdict && this.verdict === 'success' && !this.hasErrored)
+      return this.hasSideEffect ? 'background' : 'heartbeat';
+    // Each failure is counted in an Event. A program of which the runtime knows nothing may recover at any time.
+    return (repeatsVerdict || this.hasErrored) && this.unsubscribe ? 'background' : undefined;
+  }
+
+  private watchInput(containerId: string): void {
+    this.unsubscribe?.();
+    this.hasSideEffect = false;
+    this.unsubscribe = this.options.onProbeChange?.(containerId, () => {
+      if (this.probing) this.hasSideEffect = true;
+      else this.timer.setPending(true);
     });
   }
 
@@ -153,6 +180,7 @@ export class ProbeWorker {
       this.containerId = status.id;
       this.consecutiveResults = 0;
       this.lastResult = '';
+      this.hasErrored = false;
       this.onHold = false;
       this.seenAt = 0;
       this.hasSucceeded = false;
@@ -192,6 +220,7 @@ export class ProbeWorker {
       return Math.min(delay, this.period());
     }
     this.options.onResult(status.id, result);
+    this.hasErrored = result.verdict === 'error';
     if (result.verdict === 'error') return this.period();
     if (result.verdict === this.lastResult) this.consecutiveResults++;
     else {
@@ -217,6 +246,7 @@ export class ProbeWorker {
   private async attempt(id: string, initialDelay: number): Promise<{ result: ProbeResult; earlyBy: number }> {
     const { kind, probe, probeOnce, onAllowanceExceeded } = this.options;
     await this.options.pendingStart?.(id);
+    this.watchInput(id);
     const loading = !this.probeClock && this.options.containerClock?.(id);
     const containerClock = loading && (await loading);
     const firstDue = kind === 'readiness' ? Math.max(initialDelay, firstReadinessProbe.dueMs) : initialDelay;

@@ -19,6 +19,8 @@ export interface Clock extends DateSource {
 export interface HeartbeatClock extends Clock {
   /** Calls back after each skip. Returns a function that unsubscribes. */
   onSkip?(callback: () => void): Cancel;
+  /** Sets a timer that no skip passes. Absent if nothing is skipped. */
+  afterInBackground?(milliseconds: number, callback: () => void): Cancel;
 }
 
 /** Resolves after `milliseconds` of cluster time, or rejects with the signal's reason as soon as it is aborted. */

@@ -13,6 +13,8 @@ const watchSeconds = 300;
 /** A watch that the server has not ended this long after its timeout is aborted. */
 const graceSeconds = 30;
 const retryMs = 1000;
+/** After a watch has timed out. */
+const resumeMs = 100;
 
 export const configurationText = (map: ConfigMap | undefined): string | undefined => map?.data?.['config.yaml'];
 
@@ -33,16 +35,21 @@ export async function followConfiguration(
   while (!signal.aborted) {
     const limit = timeoutSignal(heartbeatClock(clock), (watchSeconds + graceSeconds) * 1000);
     const until = AbortSignal.any([signal, limit.signal]);
+    let waitMs = resumeMs;
     try {
       notify(await client.get(configMaps, { namespace, name }, { signal: until }).catch(nothingIfAbsent));
       const options = { fieldSelector: `metadata.name=${name}`, timeoutSeconds: watchSeconds, signal: until };
-      for await (const { type, object } of client.watch(configMaps, namespace, options))
-        notify(type === 'DELETED' ? undefined : object);
+      for await (const { type, object } of client.watch(configMaps, namespace, {
+        ...options,
+        allowWatchBookmarks: true,
+      }))
+        if (type !== 'BOOKMARK') notify(type === 'DELETED' ? undefined : object);
     } catch {
       // The API server is unavailable; retry.
+      waitMs = retryMs;
     }
     limit.cancel();
-    await sleep(clock, retryMs, signal).catch(() => {});
+    await sleep(clock, waitMs, signal).catch(() => {});
   }
 }
 

@@ -50,7 +50,7 @@ export class Quiescence {
 
   /**
    * Until when to wait, if nothing changes meanwhile. The cluster is at rest once that is not in the future.
-   * `pendingWork` has the ms until each timer that is not a heartbeat.
+   * `pendingWork` has the ms until each timer that is work.
    */
   deadline(pendingWork: readonly number[]): number {
     const now = this.#now();
@@ -74,7 +74,7 @@ export class Quiescence {
       const isQuiet = now >= this.#lastChange + quietMs;
       const isInterrupted = () => until() || (isQuiet && this.#changes !== seen);
       const horizon = this.#horizon - now;
-      const isIdle = await simulation.runUntilIdle({ horizon, limit, until: isInterrupted, catchesUp: false });
+      const isIdle = await simulation.runUntilIdle({ horizon, limit, until: isInterrupted, isIsolated: true });
       if (isIdle && !isQuiet) await simulation.runUntil(until, now + limit - this.#now());
     }
     return false;

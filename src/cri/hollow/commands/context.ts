@@ -66,7 +66,8 @@ export type Effect =
   | { write: string; stream: Stream }
   | FileWrite
   | { directory: string }
-  | { sleepMilliseconds: number }
+  // `isRepeat`: an endless loop has completed an iteration before.
+  | { sleepMilliseconds: number; isRepeat?: boolean }
   | { ignoreTerm: true };
 
 /** Stops the simulation. The message is a noun phrase that completes "cannot simulate ...". */

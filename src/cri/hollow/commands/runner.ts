@@ -1,9 +1,9 @@
 // Runs the simulated commands of hollow containers, and applies their effects to logs, volumes and timers.
 
 import type { Env } from '../../../env/env.ts';
-import { expectWork } from '../../../env/heartbeat.ts';
+import { afterInBackground } from '../../../env/heartbeat.ts';
 import { randomInt } from '../../../env/random.ts';
-import type { Container } from '../container.ts';
+import { type Container, notifyProbes } from '../container.ts';
 import type { HollowFiles } from '../files.ts';
 import type { HollowImages } from '../images.ts';
 import { noticeAbout } from '../process.ts';
@@ -85,22 +85,18 @@ export class CommandRunner {
       else if ('file' in effect || 'directory' in effect) this.applyToFiles(container, effect);
       else if ('ignoreTerm' in effect) container.ignoresTerm = true;
       else {
-        if (Number.isFinite(effect.sleepMilliseconds))
-          container.timer = this.parts.env.clock.after(effect.sleepMilliseconds, () => {
-            container.timer = undefined;
-            this.expectProbes(container);
-            this.runScript(container, simulation);
-          });
+        if (!Number.isFinite(effect.sleepMilliseconds)) return;
+        const { clock } = this.parts.env;
+        const resume = () => {
+          container.timer = undefined;
+          this.runScript(container, simulation);
+        };
+        container.timer = effect.isRepeat
+          ? afterInBackground(clock, effect.sleepMilliseconds, resume)
+          : clock.after(effect.sleepMilliseconds, resume);
         return;
       }
     }
-  }
-
-  /** What a script does next may fail the container's exec probes. */
-  private expectProbes(container: Container): void {
-    if (!container.hasRunExec) return;
-    container.cancelExpectation?.();
-    container.cancelExpectation = expectWork(this.parts.env.clock);
   }
 
   /** A server keeps running. A container that should exit follows the node's policy, and an Event says so. */
@@ -132,8 +128,12 @@ export class CommandRunner {
 
   /** Runs a command for exec, adding up its sleeps instead of waiting. */
   exec(container: Container, command: string[]): ExecResult {
-    container.hasRunExec = true;
-    const simulation = simulate(command, this.context(container));
+    const next = () => {
+      // A probe that draws a random number may get another result each time.
+      notifyProbes(container);
+      return this.parts.env.random.next();
+    };
+    const simulation = simulate(command, { ...this.context(container), random: { next } });
     const output = { stdout: '', stderr: '', sleeps: 0 };
     for (let effects = 0; effects < maxExecEffects && output.sleeps < maxExecSleepMilliseconds; effects++) {
       const step = simulation.next();

@@ -107,13 +107,14 @@ function* runSteps(steps: Step[], scope: Scope, initialStatus = 0): Run {
 }
 
 function* runLoop({ body, conditionStatus }: EndlessLoop, scope: Scope): Run {
-  for (;;) {
+  for (let isRepeat = false; ; isRepeat = true) {
     let hasSlept = false;
     const iteration = runSteps(body, scope, conditionStatus);
     let next = iteration.next();
     while (!next.done) {
-      if ('sleepMilliseconds' in next.value && next.value.sleepMilliseconds > 0) hasSlept = true;
-      yield next.value;
+      const effect = next.value;
+      if ('sleepMilliseconds' in effect && effect.sleepMilliseconds > 0) hasSlept = true;
+      yield isRepeat && 'sleepMilliseconds' in effect ? { ...effect, isRepeat } : effect;
       next = iteration.next();
     }
     if (next.value.exits) return next.value;
