@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Node, Pod } from '../../api/generated/types.ts';
 import { isReady } from '../../api/helpers/readiness.ts';
 import { formatMicroTime } from '../../api/time.ts';
+import { startCluster } from '../../bridge/library/index.ts';
 import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import type { Faults } from '../cluster.ts';
 import { defaultClusterConfig, replicasOfEach } from '../config/config.ts';
@@ -459,6 +460,24 @@ test.each(cases)('a skip does not change what happens when %s', async (_, expect
   const unskipped = await outcomeOf('run');
   expect(unskipped).toMatchObject(expected);
   expect(await outcomeOf('fastForward')).toEqual(unskipped);
+});
+
+test('a skip does not change what happens when kubectl exec breaks a probe', async () => {
+  async function restartTime(stepMs: number) {
+    const web = scriptPod('echo 0 > /data/code; sleep infinity', { livenessProbe: codeProbe(60) });
+    await using cluster = await startCluster({
+      time: 'virtual',
+      manifests: [{ apiVersion: 'v1', kind: 'Pod', ...web }],
+    });
+    await cluster.clock.fastForward(5000);
+    await cluster.kubectl(['exec', 'web', '--', 'sh', '-c', 'echo 1 > /data/code']);
+    for (let passed = 0; passed < 10 * minute; passed += stepMs) await cluster.clock.fastForward(stepMs);
+    const { status }: Pod = await (await cluster.fetch(`${pods}/web`)).json();
+    return status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt;
+  }
+  const unskipped = await restartTime(10_000);
+  expect(unskipped).toBeDefined();
+  expect(await restartTime(10 * minute)).toBe(unskipped);
 });
 
 test('an autoscaler is work until it has scaled up, and again until its stabilization window has passed', async () => {
