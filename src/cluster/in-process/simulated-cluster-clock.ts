@@ -4,7 +4,7 @@ import type { Simulation } from '../../env/simulated/simulation.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Host } from '../assembly/host.ts';
 
-export type SimulatedClusterClock = Host<unknown>['clock'] & {
+export type SimulatedClusterClock = Omit<Host<unknown>['clock'], 'fastForward'> & {
   /** `run` lets virtual time pass. By default, it fires every heartbeat. */
   fastForward(milliseconds: number, run?: (milliseconds: number) => Promise<void>): Promise<void>;
 };
@@ -36,7 +36,7 @@ export function simulatedClusterClock(simulation: Simulation): SimulatedClusterC
     behind: 0,
     slowdown: 1,
     setRate: () => {},
-    async fastForward(milliseconds: number, run = (remaining: number) => simulation.run(remaining)) {
+    async fastForward(milliseconds, run = (remaining) => simulation.run(remaining)) {
       const target = monotonic(clock) + milliseconds;
       do {
         while (simulation.paused && target > monotonic(clock)) await nextChange();
