@@ -13,7 +13,7 @@ vi.setConfig({ testTimeout: 180_000 });
 function serve(args: string[], env: NodeJS.ProcessEnv = {}) {
   const temporary = mkdtempSync(join(tmpdir(), 'drydock-command-'));
   const child = spawn(process.execPath, [resolve('scripts/drydock.mjs'), 'serve', ...args], {
-    env: { ...process.env, TMPDIR: temporary, TEMP: temporary, NODE_DISABLE_COMPILE_CACHE: '1', ...env },
+    env: { ...process.env, TMPDIR: temporary, TEMP: temporary, ...env },
   });
   onTestFinished(() => {
     child.kill('SIGKILL');

@@ -41,7 +41,7 @@ export interface ContainerRuntime {
    * Not part of CRI: calls back whenever a probe of the container may get another result than before. Returns a function
    * that unsubscribes, or undefined if the runtime cannot tell.
    */
-  onProbeChange?(containerId: string, callback: () => void): (() => void) | undefined;
+  onProbeChange?(containerId: string, callback: (changed: 'files' | 'process') => void): (() => void) | undefined;
   /** Changes resource limits of a running container. */
   updateContainerResources(containerId: string, resources: LinuxContainerResources): Promise<void>;
 

@@ -161,7 +161,8 @@ test('a snapshot that does not fit stops no writes, and leaves nothing behind', 
       device = interceptDisk(disk, (operation) => operation());
       const isManifest = (name: string) => /^snapshot\/[^/]+$/.test(name);
       const refuse = () => Promise.reject(new FullDiskError()).finally(() => attempts++);
-      return { ...device, put: (name, bytes) => (isManifest(name) ? refuse() : device.put(name, bytes)) };
+      // As when a file has been renamed, and its folder cannot be synced.
+      return { ...device, put: (name, bytes) => device.put(name, bytes).then(isManifest(name) ? refuse : undefined) };
     },
   });
   for (let i = 0; i < 60; i++) await simulation.finish(client.put(`k${i}`, 'x'.repeat(1000)));

@@ -18,7 +18,7 @@ function spy(): void {
     console.log('spy: storage is blocked');
   }
   const watched: [object, string[]][] = [
-    [window, ['localStorage', 'sessionStorage', 'indexedDB', 'caches', 'BroadcastChannel', 'WebSocket', 'Worker']],
+    [window, ['localStorage', 'sessionStorage', 'indexedDB', 'caches']],
     [navigator, ['locks', 'storage', 'serviceWorker']],
     [document, ['cookie']],
     [HTMLElement.prototype, ['scrollIntoView']],
@@ -27,6 +27,14 @@ function spy(): void {
   for (const [owner, names] of watched)
     for (const name of names)
       Object.defineProperty(owner, name, { configurable: true, get: () => console.log(`spy: ${name}`) });
+  // A library in a shared chunk may test whether these exist.
+  for (const name of ['BroadcastChannel', 'WebSocket', 'Worker'] as const) {
+    const construct = () => {
+      console.log(`spy: ${name}`);
+      return {};
+    };
+    Object.defineProperty(window, name, { value: new Proxy(window[name], { construct }) });
+  }
 }
 
 test('six figures run on another site, only while visible, and touch nothing', async ({ baseURL }, info) => {

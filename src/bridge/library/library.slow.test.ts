@@ -263,6 +263,25 @@ describe('virtual time', () => {
     }
   });
 
+  test('settles beside pods that keep writing to a volume, and pass their network probes', async () => {
+    const cluster = await start({ time: 'virtual' });
+    const container = {
+      name: 'writer',
+      image: 'busybox',
+      command: ['sh', '-c', 'while true; do date > /data/log; sleep 1; done'],
+      volumeMounts: [{ name: 'data', mountPath: '/data' }],
+      readinessProbe: { tcpSocket: { port: 80 } },
+    };
+    const spec = { containers: [container], volumes: [{ name: 'data', emptyDir: {} }] };
+    for (const name of ['a', 'b', 'c']) {
+      const body = JSON.stringify({ metadata: { name }, spec });
+      await cluster.fetch('/api/v1/namespaces/default/pods', { method: 'POST', body });
+      await cluster.clock.fastForward(3300);
+    }
+    await cluster.settled({ timeout: minute });
+    expect(await column(cluster, 'pods', '.status.containerStatuses[0].ready')).toEqual(['true', 'true', 'true']);
+  });
+
   test('passes for a test that polls', async () => {
     const cluster = await start({ time: 'virtual' });
     await lines(cluster, 'run web --image=nginx');

@@ -4,6 +4,9 @@ import type { Simulation } from '../../env/simulated/simulation.ts';
 import { monotonic } from '../../lib/async/date-steps.ts';
 import type { Host } from '../assembly/host.ts';
 
+/** Cluster time is a sum of fractions, so it may fall this much short of a target. */
+const roundingMs = 0.01;
+
 export type SimulatedClusterClock = Omit<Host<unknown>['clock'], 'fastForward'> & {
   /** `run` lets virtual time pass. By default, it fires every heartbeat. */
   fastForward(milliseconds: number, run?: (milliseconds: number) => Promise<void>): Promise<void>;
@@ -41,7 +44,7 @@ export function simulatedClusterClock(simulation: Simulation): SimulatedClusterC
       do {
         while (simulation.paused && target > monotonic(clock)) await nextChange();
         await run(Math.max(0, target - monotonic(clock)));
-      } while (target > monotonic(clock));
+      } while (target - monotonic(clock) > roundingMs);
     },
     subscribe,
     setPaused(paused) {

@@ -5,6 +5,8 @@ import type { ContainerHost, HostedContainers } from '../hosted-container.ts';
 import type * as cri from '../runtime.ts';
 import { ContainerLog } from './log.ts';
 
+export type ProbeListener = (changed: 'files' | 'process') => void;
+
 /** The simulated timing of a container, and how far it has come. */
 export interface ContainerTiming {
   kind: NonNullable<cri.StartOptions['kind']>;
@@ -28,7 +30,7 @@ export interface Container {
   /** Shared by the hosted programs that exec runs in it. */
   execHost?: ContainerHost;
   /** Called whenever a probe may get another result than before. */
-  probeListeners: Set<() => void>;
+  probeListeners: Set<ProbeListener>;
   /** Sends SIGTERM to the running program. */
   terminate?: () => void;
   startOptions?: cri.StartOptions | undefined;
@@ -49,6 +51,6 @@ export function newContainer(config: cri.ContainerConfig, status: cri.ContainerS
   };
 }
 
-export function notifyProbes({ probeListeners }: Container): void {
-  for (const listener of probeListeners) listener();
+export function notifyProbes({ probeListeners }: Container, changed: 'files' | 'process' = 'process'): void {
+  for (const listener of probeListeners) listener(changed);
 }

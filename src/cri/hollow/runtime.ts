@@ -17,7 +17,7 @@ import type * as cri from '../runtime.ts';
 import { RuntimeError } from '../runtime.ts';
 import { AddressPool } from './addresses.ts';
 import { CommandRunner } from './commands/runner.ts';
-import { type Container, type ContainerTiming, newContainer, notifyProbes } from './container.ts';
+import { type Container, type ContainerTiming, newContainer, notifyProbes, type ProbeListener } from './container.ts';
 import type { HollowFiles } from './files.ts';
 import { type Hosting, type HostingOptions, lazyHosting, type Sandbox, type Sandboxes } from './hosting.ts';
 import type { HollowImages } from './images.ts';
@@ -83,7 +83,8 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     files.onChange = (path) => {
       const overlaps = ({ hostPath }: cri.Mount) => isWithin(path, hostPath) || isWithin(hostPath, path);
       for (const container of this.containers.values())
-        if (container.probeListeners.size > 0 && container.config.mounts.some(overlaps)) notifyProbes(container);
+        if (container.probeListeners.size > 0 && container.config.mounts.some(overlaps))
+          notifyProbes(container, 'files');
     };
   }
 
@@ -261,7 +262,7 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     return container?.timing && isServing(container);
   }
 
-  onProbeChange(containerId: string, callback: () => void): (() => void) | undefined {
+  onProbeChange(containerId: string, callback: ProbeListener): (() => void) | undefined {
     const container = this.containers.get(containerId);
     if (!container || container.program) return undefined;
     container.probeListeners.add(callback);

@@ -159,6 +159,8 @@ export class DiskSnapshot {
 
   /** Leaves to the WAL the space that an unfinished snapshot has taken. */
   private async discard({ index }: SnapshotPoint, isCancelled: () => boolean): Promise<void> {
+    // A write that failed may still have left the manifest, which must not outlive its chunks.
+    if (!isCancelled()) await this.disk.delete(nameOf(index));
     for (const name of await this.disk.list())
       if (name.startsWith(`${nameOf(index)}/`) && !isCancelled()) await this.disk.delete(name);
   }

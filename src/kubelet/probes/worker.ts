@@ -138,7 +138,9 @@ export class ProbeWorker {
   }
 
   private async run(): Promise<void> {
-    const lateMs = Math.max(0, monotonic(this.options.clock) - this.dueAt);
+    const { clock } = this.options;
+    const mayHaveSkipped = clock.heartbeats?.onSkip !== undefined;
+    const lateMs = mayHaveSkipped ? Math.max(0, monotonic(clock) - this.dueAt) : 0;
     this.probing = true;
     const next = await this.doProbe().catch(() => this.period());
     this.probing = false;
@@ -160,7 +162,8 @@ export class ProbeWorker {
   private watchInput(containerId: string): void {
     this.unsubscribe?.();
     this.hasSideEffect = false;
-    this.unsubscribe = this.options.onProbeChange?.(containerId, () => {
+    this.unsubscribe = this.options.onProbeChange?.(containerId, (changed) => {
+      if (changed === 'files' && !this.options.probe.exec) return;
       if (this.probing) this.hasSideEffect = true;
       else this.timer.setPending(true);
     });

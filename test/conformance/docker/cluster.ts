@@ -15,7 +15,9 @@ import { openTerminal } from '../../integration/support/terminal.ts';
 
 export type DockerCluster = Awaited<ReturnType<typeof startDockerCluster>>;
 
-export const eventually = <T>(read: () => T | Promise<T>) => expect.poll(read, { timeout: 90_000, interval: 250 });
+/** `read` gets no arguments, whereas `expect.poll` passes one. */
+export const eventually = <T>(read: () => T | Promise<T>) =>
+  expect.poll(() => read(), { timeout: 90_000, interval: 250 });
 
 /** Does what `drydock serve --nodes=2` does, in this process. `settings` replace those of the flags. */
 export function startTwoNodes(
