@@ -25,6 +25,13 @@ async function typeAtEnd(page: Page, text: string) {
   await page.keyboard.type(text);
 }
 
+/** The open tabs are stored in the background, so a reload right after a change may show the earlier ones. */
+async function reloadWithOpen(page: Page, name: string) {
+  await page.reload();
+  await page.evaluate(() => window.drydock.files.ready);
+  await write(page, name, (await read(page, name))!);
+}
+
 /** Blocks every other transaction on the files until the page closes. */
 const stallStorage = (page: Page) =>
   page.evaluate(async () => {
@@ -74,7 +81,7 @@ test.describe('without a cluster', () => {
         addEventListener(type, (event) => event.stopImmediatePropagation(), true);
     });
     await write(page, 'a.txt', 'old');
-    await page.reload();
+    await reloadWithOpen(page, 'a.txt');
     await typeAtEnd(page, 'e');
     await stallStorage(page);
     await page.keyboard.type('r');
@@ -128,7 +135,7 @@ test.describe('without a cluster', () => {
         return put.apply(this, args);
       };
     });
-    await page.reload();
+    await reloadWithOpen(page, 'a.txt');
     await page.evaluate(() => sessionStorage.setItem('e2e-full', 'yes'));
     await typeAtEnd(page, 'er');
     const banner = page.getByText('Your changes to a.txt are not saved: No space left on device');

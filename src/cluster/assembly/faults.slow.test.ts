@@ -152,7 +152,7 @@ describe.each<Setup>([
       for (const [name] of cases) expect((await get(`${configMaps}/${name}`)).kind).toBe('ConfigMap');
     }));
 
-  skipIf(setup.store === 'memory' && 'the store in memory sends no Raft messages').test(
+  skipIf(setup.store === 'memory' && 'not applicable: the store in memory sends no Raft messages').test(
     'etcd has no quorum while two of its three members lose all messages',
     () =>
       on(
