@@ -1,6 +1,7 @@
 // The flags of `drydock up` and `drydock down`.
 
 import { expandHome } from '../bridge/files/expand-home.ts';
+import type { SettingsFlags } from '../bridge/up/settings/settings.ts';
 import type { Flags } from '../command/flags.ts';
 import { checkDirectoryFlag } from './built-site.ts';
 import { readDockerClusterFlags } from './docker-flags.ts';
@@ -17,6 +18,7 @@ export function readUpFlags(flags: Flags) {
   return {
     args: flags.given.map(([name, value]) => (isSwitch(name, value) ? `--${name}` : `--${name}=${value}`)),
     ...readDockerClusterFlags(flags, 'up'),
+    ...readSettingsFlags(flags),
     socketPath: oneSocket(flags),
     updateKubeconfig: flags.bool('update-kubeconfig'),
     open: !flags.bool('no-open'),
@@ -26,6 +28,15 @@ export function readUpFlags(flags: Flags) {
     course: expandHome(optional(flags, 'course')),
     offline: flags.bool('offline'),
     outside: readOutboundFlags(flags),
+  };
+}
+
+function readSettingsFlags(flags: Flags): SettingsFlags {
+  const { nodes, settings } = readDockerClusterFlags(flags, 'up');
+  return {
+    nodes,
+    hostAccess: flags.changed('allow-host-access') ? settings.hostAccess : undefined,
+    publish: flags.changed('publish') ? settings.publish : undefined,
   };
 }
 
