@@ -18,6 +18,8 @@ export const clusterCidrIn = (configuration = ''): string | undefined =>
 /** Rules that are to be written. */
 interface Pending {
   bytes: number;
+  /** Set if only the changes are written, which fails if something else has changed the rules. */
+  isPartial?: boolean;
   /** Rejects with the error from nft or iptables. */
   write(): Promise<void>;
 }

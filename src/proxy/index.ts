@@ -25,6 +25,7 @@ import { readyPodPath, readyPodsOf, waitForProxies } from './endpoint-sync.ts';
 import { HealthChecks } from './health-checks.ts';
 import { iptablesBackend } from './iptables/backend.ts';
 import { nftablesBackend } from './nftables/backend.ts';
+import { reportRejectedRules } from './rejected-rules.ts';
 import { type ProxyNode, routesOf } from './routes.ts';
 import { BoundedFrequencyRunner } from './runner.ts';
 import { userspaceBackend } from './userspace/backend.ts';
@@ -57,6 +58,7 @@ export interface KubeProxy extends Running {
 }
 
 const maxCauses = 32;
+const notRouted = { reason: 'FailedToSyncProxyRules', effect: 'The current Services are not routed on this node' };
 const healthzPort = 10256;
 const defaultMinSyncPeriodMs = 1000;
 const syncRetryMs = 5000;
@@ -170,6 +172,7 @@ export async function startKubeProxy(env: Env, options: KubeProxyOptions): Promi
       } catch (error) {
         causes = [...syncCauses, ...causes].slice(-maxCauses);
         lastError = messageOf(error);
+        if (!pending.isPartial) reportRejectedRules(recorder, nodeName, notRouted, error);
         throw error;
       }
     }

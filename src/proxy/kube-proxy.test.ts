@@ -3,6 +3,7 @@ import type { Pod } from '../api/generated/types.ts';
 import { configMaps, endpointSlices, events, nodes, services } from '../client/resources.ts';
 import { TestCluster } from '../client/testing/test-cluster.ts';
 import { createHollowNode } from '../cri/hollow/index.ts';
+import { RuntimeError } from '../cri/runtime.ts';
 import type { StampedRecord } from '../env/process-trace.ts';
 import { startKubeProxy } from './index.ts';
 import { BoundedFrequencyRunner } from './runner.ts';
@@ -162,6 +163,26 @@ test('a failed sync is retried and keeps its causes', async () => {
   fail(undefined);
   await cluster.simulation.run(6000);
   expect(scripts).toHaveLength(2);
+});
+
+test('rejected rules are reported on the Node, unless a full sync repairs them', async () => {
+  const { cluster, client, fail } = await start();
+  const { simulation } = cluster;
+  const warnings = async () =>
+    (await simulation.finish(client.list(events))).items.filter(({ type }) => type === 'Warning');
+  await simulation.run(3000);
+  fail(new RuntimeError('InvalidArgument', 'the module nft_nat is probably missing'));
+  await simulation.finish(client.create(services, webService));
+  await simulation.run(2000);
+  expect(await warnings()).toEqual([]);
+  await simulation.run(6000);
+  expect(await warnings()).toMatchObject([
+    {
+      involvedObject: { kind: 'Node', name: 'node-1' },
+      reason: 'FailedToSyncProxyRules',
+      message: 'The current Services are not routed on this node: the module nft_nat is probably missing',
+    },
+  ]);
 });
 
 test('runs never overlap, and a request during a run triggers one more', async () => {

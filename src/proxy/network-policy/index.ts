@@ -13,9 +13,9 @@ import {
   RestClient,
 } from '../../client/index.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
-import { RuntimeError } from '../../cri/runtime.ts';
 import type { Env, Running } from '../../env/env.ts';
 import type { Cause } from '../../env/trace.ts';
+import { reportRejectedRules } from '../rejected-rules.ts';
 import { BoundedFrequencyRunner } from '../runner.ts';
 import { buildPolicyRules } from './rules.ts';
 
@@ -32,8 +32,10 @@ export interface NetworkPolicyOptions {
 }
 
 const maxCauses = 32;
-/** nft quotes the rejected rule, which can list thousands of addresses. */
-const maxMessageLength = 1024;
+const notEnforced = {
+  reason: 'FailedToSyncNetworkPolicies',
+  effect: 'The current NetworkPolicies are not enforced on this node',
+};
 const minIntervalMs = 500;
 const retryMs = 5000;
 
@@ -74,18 +76,10 @@ export function startNetworkPolicies(env: Env, options: NetworkPolicyOptions): R
     try {
       await os.applyNftables(script);
     } catch (error) {
-      // Other errors mean that the machine is unavailable, which the Node's conditions show.
-      if (error instanceof RuntimeError && error.reason === 'InvalidArgument') reportRejection(error);
+      if (policies.lister.size > 0) reportRejectedRules(recorder, nodeName, notEnforced, error);
       throw error;
     }
     applied = script;
-  }
-
-  function reportRejection(error: RuntimeError): void {
-    if (policies.lister.size === 0) return;
-    const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName, uid: nodeName } };
-    const message = `The current NetworkPolicies are not enforced on this node: ${error.message}`;
-    recorder.event(node, 'Warning', 'FailedToSyncNetworkPolicies', message.slice(0, maxMessageLength));
   }
 
   const runner = new BoundedFrequencyRunner({ clock: env.clock, minIntervalMs, retryMs, run: sync });

@@ -17,6 +17,7 @@ export function nftablesBackend(os: NodeOs): Backend {
       const before = applied;
       return {
         bytes: text.length,
+        isPartial: before !== undefined,
         async write() {
           applied = undefined;
           await os.applyNftables(before ? renderChange(before.table, table) : text);

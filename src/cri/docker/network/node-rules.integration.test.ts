@@ -15,15 +15,73 @@ import { renderChange } from '../../../proxy/nft-change.ts';
 import { programs } from '../agent/program.ts';
 import type { DockerHost } from '../host/host.ts';
 import { compile } from '../nftables/compile.ts';
-import { parseScript } from '../nftables/script.ts';
+import { withFewerModules } from '../nftables/modules.ts';
+import { type Command, parseScript } from '../nftables/script.ts';
 import { NodeRules } from './node-rules.ts';
 import { policyScript, sampleScripts, tableOf } from './testing/nft-scripts.ts';
 
 const numRuns = Number(process.env['NFTABLES_RUNS'] ?? 8);
 const generated = Object.entries(await sampleScripts(numRuns));
 
-test.each(generated)('the scripts for %s compile', (_, scripts) => {
-  for (const script of scripts) expect(() => compile(parseScript(script))).not.toThrow();
+const addresses = { ip: '10.244.1.2', network: { nodeIp: '172.18.0.2' } };
+const rewrite = (command: Command) => withFewerModules(command, [addresses.ip, addresses.network.nodeIp]);
+
+/** The script for nft, with the rules that a Docker node has instead. */
+function rewritten(script: string): string {
+  const rules = new Set(parseScript(script).filter(({ kind }) => kind === 'rule'));
+  return [...rules].reduce((text, rule) => text.replace(rule.body, () => rewrite(rule).body), script);
+}
+
+/** Rules on a mock kernel, which rejects the first message that has one of these expressions or chain types. */
+function rulesWithout(missing: string[]): NodeRules {
+  const exec = () => {
+    const stdout = new TransformStream<string, Uint8Array>({
+      transform: (line, controller) => controller.enqueue(Buffer.from(line)),
+    });
+    const writer = stdout.writable.getWriter();
+    const write = (batch: Buffer) => {
+      for (let at = 0; at < batch.length; at += batch.readUInt32LE(at)) {
+        const message = batch.subarray(at, at + batch.readUInt32LE(at));
+        if (missing.some((name) => message.includes(`\0${name}\0`)))
+          return writer.write(`${message.readUInt32LE(8)} No such file or directory\n`);
+      }
+    };
+    const result = Promise.resolve(new Map([['exit', '0']]));
+    return { stdout: stdout.readable, stderr: ReadableStream.from([]), write, end: () => writer.close(), result };
+  };
+  const node = { ...addresses, agent: { exec } };
+  return new NodeRules({ docker: { log() {} }, node: async () => node } as unknown as DockerHost);
+}
+
+test.each(generated)('the scripts for %s load without nft_numgen, nft_fib and nft_counter', async (_, scripts) => {
+  const rules = rulesWithout(['numgen', 'fib', 'counter']);
+  for (const script of scripts) await expect(rules.apply(script)).resolves.toBeUndefined();
+});
+
+test.each([
+  ['ct', 'nft_ct'],
+  ['masq', 'nft_masq'],
+  ['nat', 'nft_chain_nat'],
+  ['reject', 'nft_reject_ipv4'],
+])('a kernel without "%s" is reported to lack %s', (expression, module) =>
+  expect(rulesWithout([expression]).apply(renderTable(tableOf([{ endpoints: 1 }])))).rejects.toThrow(
+    `the module ${module} is probably missing`,
+  ),
+);
+
+test.each([
+  ['numgen random mod 1 vmap { 0 : goto a }', 'meta random vmap { 0-4294967295 : goto a }'],
+  [
+    'numgen random mod 3 vmap { 0 : goto a, 1 : goto b, 2 : goto c }',
+    'meta random vmap { 0-1431655764 : goto a, 1431655765-2863311529 : goto b, 2863311530-4294967295 : goto c }',
+  ],
+  ['fib daddr type != local return', 'ip daddr != { 127.0.0.0/8, 10.244.1.2, 172.18.0.2 } return'],
+  ['fib saddr type local goto a', 'ip saddr { 127.0.0.0/8, 10.244.1.2, 172.18.0.2 } goto a'],
+  ['oifname "lo" counter return', 'oifname "lo" return'],
+  ['counter drop comment "a counter b"', 'drop comment "a counter b"'],
+  ['drop comment "a counter b"', 'drop comment "a counter b"'],
+])('%s becomes %s', (rule, expected) => {
+  expect(parseScript(`add rule ip t c ${rule}`).map(rewrite)).toMatchObject([{ body: expected }]);
 });
 
 test.each([
@@ -85,7 +143,7 @@ skipIf(!hasNft && 'Docker tests: needs nft and root').describe(
       const [hostPid, pid, pod, reference] = await Promise.all([namespace(), namespace(), namespace(), namespace()]);
       const log: string[] = [];
       const docker = { log: (line: string) => log.push(line) };
-      let running = { hostPid, pid, agent: { exec } };
+      let running = { ...addresses, hostPid, pid, agent: { exec } };
       const restart = (pid: number) => {
         running = { ...running, pid };
       };
@@ -119,7 +177,7 @@ skipIf(!hasNft && 'Docker tests: needs nft and root').describe(
     async function expectSameAsNft(scripts: readonly string[]) {
       const { hostPid, pid, pod: restarted, reference, rules, restart } = await setUp();
       for (const script of scripts) {
-        nft(reference, script);
+        nft(reference, rewritten(script));
         await rules.apply(script);
         expect(listing(pid), script.slice(0, 5000)).toEqual(listing(reference));
       }
@@ -163,7 +221,7 @@ skipIf(!hasNft && 'Docker tests: needs nft and root').describe(
       await rules.apply(renderTable(before));
       restart(restarted);
       await rules.apply(renderChange(before, after));
-      nft(reference, renderTable(after));
+      nft(reference, rewritten(renderTable(after)));
       expect(listing(restarted)).toEqual(listing(reference));
     });
 

@@ -8,6 +8,7 @@ import type { DockerHost } from '../host/host.ts';
 import { runAgent } from '../host/host-tools.ts';
 import type { NodeContainer } from '../host/node-container.ts';
 import { compile } from '../nftables/compile.ts';
+import { modulesOf, withFewerModules } from '../nftables/modules.ts';
 import { Ruleset } from '../nftables/ruleset.ts';
 import { type Command, formatCommand, parseScript } from '../nftables/script.ts';
 
@@ -16,6 +17,17 @@ const errorLine = /^(?<sequence>\d+) (?<error>.*)$/m;
 /** A rule can list thousands of addresses. */
 const maxQuoteLength = 500;
 const quote = (command: Command) => formatCommand(command).slice(0, maxQuoteLength);
+/** The kernel's errors for an expression, a chain type or a netlink subsystem that it lacks, in any C library's words. */
+const notAvailable = /No such file or directory|not supported/i;
+
+/** Without a command, the kernel rejected the whole transaction. */
+function describeRejection(command: Command | undefined, error: string): string {
+  const rejection = `the host's kernel rejected ${command ? `"${quote(command)}"` : 'the rules'}: ${error}`;
+  const modules = command ? modulesOf(command) : ['nf_tables'];
+  if (modules.length === 0 || !notAvailable.test(error)) return rejection;
+  const remedy = 'load it with modprobe, reboot if the kernel was upgraded, or update Docker Desktop or WSL';
+  return `the module ${modules.join(' or ')} is probably missing: ${remedy} (${rejection})`;
+}
 
 export class NodeRules {
   private readonly host: DockerHost;
@@ -57,13 +69,14 @@ export class NodeRules {
   }
 
   /** One transaction in a process's network namespace. */
-  private async load(pid: number, commands: readonly Command[]): Promise<void> {
-    if (commands.length === 0) return;
-    const output = await runAgent(await this.host.node(), 'nftables', [pid], compile(commands));
+  private async load(pid: number, generated: readonly Command[]): Promise<void> {
+    if (generated.length === 0) return;
+    const node = await this.host.node();
+    const commands = generated.map((command) => withFewerModules(command, [node.ip, node.network.nodeIp]));
+    const output = await runAgent(node, 'nftables', [pid], compile(commands));
     const { sequence, error } = errorLine.exec(output)?.groups ?? {};
     if (error === undefined) return;
-    const command = commands[Number(sequence) - 1];
-    const reason = command ? `the host's kernel rejected "${quote(command)}": ${error}` : error;
+    const reason = describeRejection(commands[Number(sequence) - 1], error);
     this.host.docker.log(`nftables: ${reason}`);
     throw new RuntimeError('InvalidArgument', `nftables: ${reason}`);
   }

@@ -3,7 +3,7 @@
 
 import { type Attributes, bigEndian, expression, type Fields, hostEndian, NFPROTO_IPV4 } from './netlink.ts';
 import { unsupported } from './script.ts';
-import { type AnonymousSet, addressMap, addressSet, ctStateSet, integerMap, portSet } from './sets.ts';
+import { type AnonymousSet, addressMap, addressSet, ctStateSet, portSet, rangeMap } from './sets.ts';
 import { addressRange, ctState, data, literal, verdict } from './values.ts';
 
 /** Creates a set for this rule, and returns how a lookup refers to it. */
@@ -19,14 +19,10 @@ const NFT_META_OIFNAME = 7;
 const NFT_META_SKUID = 10;
 const NFT_META_SKGID = 11;
 const NFT_META_L4PROTO = 16;
+const NFT_META_PRANDOM = 24;
 const NFT_CT_STATE = 0;
 const IFNAMSIZ = 16;
 const NFT_LOOKUP_F_INV = 1;
-const NFT_FIB_RESULT_ADDRTYPE = 3;
-const NFTA_FIB_F_SADDR = 1;
-const NFTA_FIB_F_DADDR = 2;
-const RTN_LOCAL = 2;
-const NFT_NG_RANDOM = 1;
 const NFT_DYNSET_OP_UPDATE = 1;
 const NFT_NAT_DNAT = 1;
 const NF_NAT_RANGE_PROTO_SPECIFIED = 0x2;
@@ -38,7 +34,7 @@ const ICMP_PORT_UNREACH = 3;
 const source = NFT_REG32_00;
 const destination = NFT_REG32_00;
 
-type Loader = 'payload' | 'meta' | 'ct' | 'fib';
+type Loader = 'payload' | 'meta' | 'ct';
 
 const selectors: Record<string, [Loader, Fields<Loader>]> = {
   'ip saddr': ['payload', { base: NFT_PAYLOAD_NETWORK_HEADER, offset: 12, length: 4 }],
@@ -48,11 +44,10 @@ const selectors: Record<string, [Loader, Fields<Loader>]> = {
   'meta mark': ['meta', { key: NFT_META_MARK }],
   'meta skuid': ['meta', { key: NFT_META_SKUID }],
   'meta skgid': ['meta', { key: NFT_META_SKGID }],
+  'meta random': ['meta', { key: NFT_META_PRANDOM }],
   iifname: ['meta', { key: NFT_META_IIFNAME }],
   oifname: ['meta', { key: NFT_META_OIFNAME }],
   'ct state': ['ct', { key: NFT_CT_STATE }],
-  'fib saddr type': ['fib', { result: NFT_FIB_RESULT_ADDRTYPE, flags: NFTA_FIB_F_SADDR }],
-  'fib daddr type': ['fib', { result: NFT_FIB_RESULT_ADDRTYPE, flags: NFTA_FIB_F_DADDR }],
 };
 
 /** `index`: the position in a concatenation. */
@@ -107,7 +102,6 @@ const statements: Record<string, (groups: [string, string, string], define: Defi
     const mask = states.split(',').reduce((bits, name) => bits | ctState(name), 0);
     return [load('ct state'), bitwise(hostEndian(mask)), compare(hostEndian(0), '!=')];
   },
-  '(fib [sd]addr type)( !=)? local': ([selector, not]) => [load(selector), compare(hostEndian(RTN_LOCAL), not)],
   'meta mark & (0x[\\da-f]+) == 0': ([bits]) => [
     load('meta mark'),
     bitwise(hostEndian(Number(bits))),
@@ -118,9 +112,9 @@ const statements: Record<string, (groups: [string, string, string], define: Defi
     bitwise(hostEndian(operator === 'or' ? ~Number(bits) : ~0), hostEndian(Number(bits))),
     expression('meta', { key: NFT_META_MARK, source }),
   ],
-  'numgen random mod (\\d+) vmap \\{([^}]*)\\}': ([modulus, choices], define) => [
-    expression('numgen', { destination, modulus: Number(modulus), type: NFT_NG_RANDOM }),
-    lookupVerdict(define(integerMap(choices))),
+  'meta random vmap \\{([^}]*)\\}': ([choices], define) => [
+    load('meta random'),
+    lookupVerdict(define(rangeMap(choices))),
   ],
   'update @(\\S+) \\{ ([^}]*) \\}': ([set, selector]) => [
     load(selector),
@@ -137,7 +131,6 @@ const statements: Record<string, (groups: [string, string, string], define: Defi
   ],
   'masquerade fully-random': () => [expression('masq', { flags: NF_NAT_RANGE_PROTO_RANDOM_FULLY })],
   masquerade: () => [expression('masq', {})],
-  counter: () => [expression('counter', {})],
   reject: () => [expression('reject', { type: NFT_REJECT_ICMP_UNREACH, icmpCode: Buffer.of(ICMP_PORT_UNREACH) })],
   '(accept|drop|return|(?:jump|goto) \\S+)': ([text]) => [
     expression('immediate', { destination: NFT_REG_VERDICT, data: verdict(text) }),

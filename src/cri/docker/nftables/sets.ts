@@ -2,7 +2,18 @@
 
 import { type Attributes, bigEndian, encode, type Fields, hostEndian } from './netlink.ts';
 import { split, unsupported } from './script.ts';
-import { addressRange, ctState, data, element, intervals, portRange, type Range, userData } from './values.ts';
+import {
+  addressRange,
+  ctState,
+  data,
+  element,
+  integerRange,
+  interval,
+  intervals,
+  parseElement,
+  type Range,
+  verdict,
+} from './values.ts';
 
 /** A set that is written inside a rule. */
 export interface AnonymousSet {
@@ -18,14 +29,12 @@ const keyTypes: Record<string, number> = { integer: 4, ipv4_addr: 7, inet_proto:
 const typeBits = 6;
 const registerBytes = 4;
 const NFT_DATA_VERDICT = 0xffffff00;
-const BYTEORDER_HOST_ENDIAN = 1;
-const setSyntax =
-  /^type (?<key>[\w. ]+?)(?<verdict> : verdict)?(?:; flags dynamic, timeout; timeout (?<seconds>\d+)s)?$/;
+const setSyntax = /^type (?<key>[\w. ]+?)(?<isMap> : verdict)?(?:; flags dynamic, timeout; timeout (?<seconds>\d+)s)?$/;
 
 export function declareSet(text: string, moreFlags = 0): Fields<'set'> {
-  const { key = '', verdict, seconds } = setSyntax.exec(text)?.groups ?? unsupported(text);
+  const { key = '', isMap, seconds } = setSyntax.exec(text)?.groups ?? unsupported(text);
   let setFlags = moreFlags;
-  if (verdict) setFlags |= flags.map;
+  if (isMap) setFlags |= flags.map;
   if (seconds) setFlags |= flags.dynamic | flags.timeout;
 
   const parts = key.split(' . ');
@@ -38,7 +47,7 @@ export function declareSet(text: string, moreFlags = 0): Fields<'set'> {
     flags: setFlags,
     keyType,
     keyLength: registerBytes * parts.length,
-    dataType: verdict ? NFT_DATA_VERDICT : undefined,
+    dataType: isMap ? NFT_DATA_VERDICT : undefined,
     timeout: seconds ? bigEndian(Number(seconds) * 1000, 8) : undefined,
   };
 }
@@ -58,7 +67,8 @@ function rangeSet(type: string, keyLength: number, text: string, parse: (item: s
 export const addressSet = (text: string): AnonymousSet => rangeSet('ipv4_addr', 4, text, addressRange);
 
 /** From text such as "80, 8000-8010". */
-export const portSet = (text: string): AnonymousSet => rangeSet('inet_service', 2, text, portRange);
+export const portSet = (text: string): AnonymousSet =>
+  rangeSet('inet_service', 2, text, (each) => integerRange(each, 2));
 
 /** From text such as "established, related". */
 export const ctStateSet = (text: string): AnonymousSet => ({
@@ -72,11 +82,11 @@ export const addressMap = (text: string): AnonymousSet => ({
   elements: split(text, ',').map((each) => element(each)),
 });
 
-/** A verdict map with integer keys, from text such as "0 : goto a, 1 : goto b". */
-export const integerMap = (text: string): AnonymousSet => ({
-  declaration: {
-    ...declareSet('type integer : verdict', anonymous),
-    userData: userData(hostEndian(BYTEORDER_HOST_ENDIAN)),
-  },
-  elements: split(text, ',').map((each) => element(each, (key) => hostEndian(Number(key)))),
+/** A verdict map with ranges of 32-bit integers as keys, from text such as "0-9 : goto a, 10-19 : goto b". */
+export const rangeMap = (text: string): AnonymousSet => ({
+  declaration: declareSet('type integer : verdict', anonymous | flags.interval),
+  elements: split(text, ',').flatMap((each) => {
+    const { key, value = '' } = parseElement(each);
+    return interval(integerRange(key, registerBytes), registerBytes, verdict(value));
+  }),
 });

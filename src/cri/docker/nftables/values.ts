@@ -8,7 +8,7 @@ const protocols: Record<string, number> = { tcp: 6, udp: 17, sctp: 132 };
 const verdicts: Record<string, number> = { drop: 0, accept: 1, jump: -3, goto: -4, return: -5 };
 const ctStates: Record<string, number> = { established: 0x2, related: 0x4, new: 0x8 };
 const NFT_SET_ELEM_INTERVAL_END = 1;
-const portRangeSyntax = /^(?<first>\d+)(?:-(?<last>\d+))?$/;
+const rangeSyntax = /^(?<first>\d+)(?:-(?<last>\d+))?$/;
 const elementSyntax = /^(?<key>.*?)(?: comment "(?<comment>[^"]*)")?(?: : (?<value>.*))?$/;
 
 export const data = (value: Buffer): Attributes => encode('data', { value });
@@ -35,11 +35,11 @@ export function addressRange(text: string): Range {
   return { start, end: start + 2 ** (32 - cidr.bits) };
 }
 
-/** From text such as "80" or "8000-8010". */
-export function portRange(text: string): Range {
-  const { first, last = first } = portRangeSyntax.exec(text)?.groups ?? {};
+/** From text such as "80" or "8000-8010". The integers have `length` bytes. */
+export function integerRange(text: string, length: number): Range {
+  const { first, last = first } = rangeSyntax.exec(text)?.groups ?? {};
   const [start, end] = [Number(first), Number(last) + 1];
-  return start < end && end <= 2 ** 16 ? { start, end } : unsupported(text);
+  return start < end && end <= 256 ** length ? { start, end } : unsupported(text);
 }
 
 /** The bit of a connection tracking state. */
@@ -50,13 +50,12 @@ export function verdict(text: string): Attributes {
   return encode('data', { verdict: encode('verdict', { code: verdicts[name] ?? unsupported(text), chain }) });
 }
 
-/**
- * User data of type 0, which only `nft list` reads: the comment of a rule or element, or the byte order of a set's
- * keys.
- */
-export const userData = (value: Buffer): Buffer => Buffer.concat([Buffer.of(0, value.length), value]);
-
-export const commentData = (comment?: string) => (comment ? userData(Buffer.from(`${comment}\0`)) : undefined);
+/** User data of type 0, which only `nft list` reads. */
+export function commentData(comment?: string): Buffer | undefined {
+  if (!comment) return undefined;
+  const value = Buffer.from(`${comment}\0`);
+  return Buffer.concat([Buffer.of(0, value.length), value]);
+}
 
 export function parseElement(text: string) {
   const { key = '', comment, value } = elementSyntax.exec(text)?.groups ?? unsupported(text);
@@ -74,18 +73,21 @@ export function element(text: string, encodeKey = concatenation): Attributes {
   });
 }
 
+/** The elements of one interval. If it reaches the highest key, it has no end element. `value` is for maps. */
+export function interval({ start, end }: Range, keyLength: number, value?: Attributes): Attributes[] {
+  const key = (bound: number) => data(bigEndian(bound, keyLength));
+  const first = encode('element', { key: key(start), data: value });
+  if (end >= 256 ** keyLength) return [first];
+  return [first, encode('element', { key: key(end), flags: NFT_SET_ELEM_INTERVAL_END })];
+}
+
 /** The elements of an interval set, merged because the kernel rejects overlaps. */
 export function intervals(ranges: readonly Range[], keyLength: number): Attributes[] {
-  const bounds: number[] = [];
-  for (const { start, end } of [...ranges].sort((a, b) => a.start - b.start)) {
-    const last = bounds.at(-1) ?? -1;
-    if (start > last) bounds.push(start, end);
-    else bounds[bounds.length - 1] = Math.max(last, end);
+  const merged: Range[] = [];
+  for (const { start, end } of ranges.toSorted((a, b) => a.start - b.start)) {
+    const last = merged.at(-1);
+    if (last && start <= last.end) last.end = Math.max(last.end, end);
+    else merged.push({ start, end });
   }
-  // Starts and ends alternate. An interval that reaches the highest key has no end element.
-  return bounds
-    .filter((bound) => bound < 256 ** keyLength)
-    .map((bound, i) =>
-      encode('element', { key: data(bigEndian(bound, keyLength)), flags: i % 2 ? NFT_SET_ELEM_INTERVAL_END : 0 }),
-    );
+  return merged.flatMap((range) => interval(range, keyLength));
 }
