@@ -9,6 +9,7 @@
 #undef main
 #include "hosted.h"
 #include "pod-network.h"
+#include "self-test.h"
 #include "volumes.h"
 #include <linux/capability.h>
 #include <linux/if_tun.h>
@@ -161,6 +162,7 @@ int main(int argc, char **argv) {
   if (argc > 5 && !strcmp(argv[1], "volume-group")) return set_volume_group(argv + 2);
   if (argc > 6 && !strcmp(argv[1], "pin")) return pin_mount(argv + 2);
   if (argc > 4 && !strcmp(argv[1], "unpin")) return unpin_mounts(argv + 2);
+  if (argc > 3 && !strcmp(argv[1], "self-test")) return self_test(argv + 2);
   if (argc > 1 && !strcmp(argv[1], "alone")) part();
   signal(SIGCHLD, SIG_IGN); // nobody asks for the processes that a shared pid namespace leaves here
   signal(SIGTERM, leave);
