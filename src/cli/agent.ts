@@ -22,6 +22,7 @@ export async function runAgent({ flags }: Call): Promise<void> {
   const file = optional(flags, 'docker-log') ?? join(stateDirectory(), 'docker.log');
   const [socketPath = '', ...more] = dockerSockets([flags.string('docker')]);
   if (more.length > 0) throw new Error('an agent serves one engine: pass a single address to --docker');
+  const settings = readDockerHostFlags(flags, 'agent');
   if (flags.bool('dry-run')) {
     console.log((await dryRun(socketPath)).join('\n'));
     return;
@@ -30,7 +31,6 @@ export async function runAgent({ flags }: Call): Promise<void> {
   const clock = new ScaledClock();
   const log = openDockerLog(file, clock);
   const keysFile = join(stateDirectory(), 'agent.json');
-  const settings = readDockerHostFlags(flags, 'agent');
   const options = { socketPath, settings, host, port, keysFile, log, clock, print: console.log };
   const agent = await openAgentServer(options).catch((error) => {
     throw listenError(error, host, port);

@@ -41,7 +41,11 @@ const siteFlags = [
   bool('open', 'Open the page in a browser'),
   bool('offline', 'Block outbound requests, except to allowed hosts and mirrors'),
 ];
-const hostAccessFlag = bool('allow-host-access', "Allow pods that can become root on the Docker engine's host");
+const hostAccessFlag = strings(
+  'allow-host-access',
+  "Allow pods that can become root on the Docker engine's host: in all namespaces, or with =NAMESPACE in one",
+  { bare: 'true' },
+);
 const publishFlag = array('publish', 'Publish a port of the cluster at another local port: LOCAL:CLUSTER, as 8080:80');
 const dryRunFlag = bool('dry-run', 'Print what would be done with Docker, without doing it');
 const storageFlags = [

@@ -15,6 +15,25 @@ test("maps each of the cluster's ports to a local one", () => {
   });
 });
 
+test.each([
+  [['--allow-host-access=monitoring'], ['monitoring']],
+  [
+    ['--allow-host-access=t,logging', '--allow-host-access=t'],
+    ['logging', 't'],
+  ],
+  [['--allow-host-access=true'], 'allowed'],
+  [['--allow-host-access=false'], 'denied'],
+  [['--allow-host-access='], 'denied'],
+])('reads %s', (args, hostAccess) => {
+  expect(read(...args).settings.hostAccess).toEqual(hostAccess);
+});
+
+test('rejects host access that is ambiguous', () => {
+  expect(() => read('--allow-host-access', '--allow-host-access=monitoring')).toThrow('either to all namespaces or');
+  expect(() => read('--allow-host-access=*')).toThrow('must name namespaces, not "*"');
+  expect(() => read('--allow-host-access', 'monitoring')).toThrow('monitoring');
+});
+
 test.each(['0', '9'])('rejects --nodes=%s', (nodes) => {
   expect(() => read(`--nodes=${nodes}`)).toThrow('--nodes must be a whole number from 1 to 8');
 });

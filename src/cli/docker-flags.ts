@@ -1,21 +1,38 @@
 // The flags that the commands with Docker nodes share.
 
 import { join } from 'node:path';
+import { isDns1123Label } from '../api/names.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
 import { maxDockerNodes } from '../cluster/config/docker-cluster.ts';
 import type { Flags } from '../command/flags.ts';
-import type { BundledImages, DockerSettings } from '../cri/docker/settings.ts';
+import { type BundledImages, type DockerSettings, hostAccessFlag } from '../cri/docker/settings.ts';
 import { maxPort } from '../lib/integer-limits.ts';
 import { wholeNumber } from './flags.ts';
 
-const readHostAccess = (flags: Flags, subcommand: string): DockerSettings => ({
-  hostAccess: flags.bool('allow-host-access') ? 'allowed' : 'denied',
+/** Throws if a value is neither a namespace nor, by itself, true or false. */
+export function readHostAccess(flags: Flags): NonNullable<DockerSettings['hostAccess']> {
+  const values = [...new Set(flags.list('allow-host-access'))];
+  const [first = 'false'] = values;
+  if (values.length <= 1 && isBoolean(first)) return first === 'true' ? 'allowed' : 'denied';
+  if (values.some(isBoolean))
+    throw new Error(`${hostAccessFlag} applies either to all namespaces or to those it names`);
+  for (const value of values) {
+    const [problem] = isDns1123Label(value);
+    if (problem) throw new Error(`${hostAccessFlag} must name namespaces, not ${JSON.stringify(value)}: ${problem}`);
+  }
+  return values.toSorted();
+}
+
+const isBoolean = (value: string) => value === 'true' || value === 'false';
+
+const readAccessSettings = (flags: Flags, subcommand: string): DockerSettings => ({
+  hostAccess: readHostAccess(flags),
   command: commandLine(subcommand),
 });
 
 /** The settings of an engine that is a single node. The caller adds `bundledImages`. */
 export const readDockerHostFlags = (flags: Flags, subcommand: string): DockerSettings => ({
-  ...readHostAccess(flags, subcommand),
+  ...readAccessSettings(flags, subcommand),
   nodeIsHost: true,
 });
 
@@ -29,7 +46,7 @@ export function readDockerClusterFlags(
 } {
   return {
     nodes: flags.changed('nodes') ? wholeNumber(flags, 'nodes', 1, maxDockerNodes) : undefined,
-    settings: { ...readHostAccess(flags, subcommand), publish: parsePublish(flags.list('publish')) },
+    settings: { ...readAccessSettings(flags, subcommand), publish: parsePublish(flags.list('publish')) },
   };
 }
 

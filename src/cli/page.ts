@@ -16,7 +16,7 @@ import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
 import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './built-site.ts';
 import type { Call } from './commands.ts';
-import { bundledImagesOf, readDockerHostFlags } from './docker-flags.ts';
+import { bundledImagesOf, readDockerHostFlags, readHostAccess } from './docker-flags.ts';
 import { dockerSockets, listenError, optional, portFlag } from './flags.ts';
 import { recordAddresses } from './last-address.ts';
 import { readOutboundFlags } from './outbound-flags.ts';
@@ -39,7 +39,7 @@ export function readPageFlags(flags: Flags) {
   }
   const allowsAgents = true;
   const docker = flags.changed('docker') ? dockerSockets(flags.list('docker'), allowsAgents) : undefined;
-  if (flags.bool('allow-host-access') && !docker?.some((engine) => !isAgent(engine)))
+  if (readHostAccess(flags) !== 'denied' && !docker?.some((engine) => !isAgent(engine)))
     throw new Error(
       '--allow-host-access requires --docker=SOCKET. For a paired machine, pass it to drydock agent there',
     );

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { stateDirectory } from '../bridge/files/state-directory.ts';
 import type { DockerOptions } from '../bridge/headless/options.ts';
 import type { Flags } from '../command/flags.ts';
-import { bundledImagesOf, readDockerClusterFlags, readDockerHostFlags } from './docker-flags.ts';
+import { bundledImagesOf, readDockerClusterFlags, readDockerHostFlags, readHostAccess } from './docker-flags.ts';
 import { dockerSockets, optional } from './flags.ts';
 
 /** Undefined if the cluster has no Docker nodes. With --nodes alone, `sockets` is empty: the caller finds the engine. */
@@ -13,8 +13,8 @@ export function readServeDockerFlags(flags: Flags): DockerOptions | undefined {
   const sharesEngine = flags.changed('nodes');
   if (!sharesEngine && flags.changed('publish')) throw new Error('--publish requires --nodes');
   if (!sharesEngine && !flags.changed('docker')) {
-    for (const flag of ['allow-host-access', 'dry-run'])
-      if (flags.bool(flag)) throw new Error(`--${flag} requires --docker or --nodes`);
+    if (readHostAccess(flags) !== 'denied') throw new Error('--allow-host-access requires --docker or --nodes');
+    if (flags.bool('dry-run')) throw new Error('--dry-run requires --docker or --nodes');
     return undefined;
   }
   if (flags.bool('no-controllers'))

@@ -55,11 +55,11 @@ export interface NodeOs {
   removeVolumes(podUid: string): Promise<void>;
   /**
    * Checks or creates a hostPath according to its type. Resolves with the path to mount, or rejects with the kubelet's
-   * error.
+   * error. A node may grant its host's files only to pods of some namespaces.
    */
-  hostPath(path: string, type: string): Promise<string>;
+  hostPath(path: string, type: string, namespace?: string): Promise<string>;
   /** Creates a missing subPath as a directory. Rejects if a symlink escapes the volume. */
-  prepareSubPath(path: string, subPath: string): Promise<void>;
+  prepareSubPath(path: string, subPath: string, namespace?: string): Promise<void>;
 
   /** Stages a disk for all pods of this node. Idempotent. Rejects with the error from mount or mkfs. */
   stageDisk(disk: DiskRequest): Promise<StagedDisk>;

@@ -1,8 +1,8 @@
 // What the command line decides about the Docker nodes of a cluster. The page cannot change it.
 
 export interface DockerSettings {
-  /** Whether pods may have what could take over the engine's host. Default: denied. */
-  hostAccess?: 'denied' | 'allowed' | undefined;
+  /** Which pods may have what could take over the engine's host: none, all, or those of these namespaces. Default: none. */
+  hostAccess?: 'denied' | 'allowed' | readonly string[] | undefined;
   /** The command that takes the flag for that, for error messages: "drydock up". */
   command?: string | undefined;
   /** The engine has a single node, which stands for its host. A hostPath that exists there is then the host's. */
@@ -27,8 +27,13 @@ export interface BundledImages {
 
 export const hostAccessFlag = '--allow-host-access';
 
+export const hasHostAccess = ({ hostAccess = 'denied' }: DockerSettings, namespace: string | undefined): boolean =>
+  typeof hostAccess === 'string' ? hostAccess === 'allowed' : hostAccess.some((each) => each === namespace);
+
 /** A sentence for the output of a command. */
-export const describeHostAccess = ({ hostAccess }: DockerSettings = {}): string =>
-  hostAccess === 'allowed'
-    ? `With ${hostAccessFlag}, any pod can take over the engine's host.`
-    : `Privileged pods and host namespaces are refused without ${hostAccessFlag}.`;
+export function describeHostAccess({ hostAccess = 'denied' }: DockerSettings = {}): string {
+  if (hostAccess === 'denied') return `Privileged pods and host namespaces are refused without ${hostAccessFlag}.`;
+  if (hostAccess === 'allowed') return `With ${hostAccessFlag}, any pod can take over the engine's host.`;
+  const namespaces = hostAccess.length === 1 ? 'that namespace' : 'those namespaces';
+  return `With ${hostAccessFlag}=${hostAccess.join(',')}, any pod in ${namespaces} can take over the engine's host.`;
+}

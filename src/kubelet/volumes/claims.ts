@@ -166,9 +166,9 @@ export class ClaimVolumes {
     const conflict = storageConflict(source, storageLocation);
     if (conflict) throw new VolumeError(`MountVolume.SetUp failed for volume "${name}" : ${nodeName} ${conflict}`);
     const { hostPath, local, csi } = source.spec;
-    if (hostPath) return { path: await os.hostPath(hostPath.path, hostPath.type ?? '') };
+    if (hostPath) return { path: await os.hostPath(hostPath.path, hostPath.type ?? '', pod.metadata.namespace) };
     if (local) {
-      const resolved = await os.hostPath(local.path, 'Directory').catch((error: unknown) => {
+      const resolved = await os.hostPath(local.path, 'Directory', pod.metadata.namespace).catch((error: unknown) => {
         if (error instanceof RuntimeError && error.reason === 'PermissionDenied') throw error;
       });
       if (resolved !== undefined) return { path: resolved };

@@ -98,7 +98,7 @@ export class VolumeManager {
       if (subPath.split('/').includes('..'))
         throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
       const subject = `volumeMount "${mount.name}" of container "${container.name}"`;
-      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(volume, subPath, subject);
+      const hostPath = subPath === '' || volume.image ? volume.path : await this.subPath(pod, volume, subPath, subject);
       const containerPath = mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`;
       const readonly = (mount.readOnly ?? false) || (volume.readonly ?? false);
       const { mountPropagation = 'None' } = mount;
@@ -137,9 +137,11 @@ export class VolumeManager {
   }
 
   /** `subject` names the mount and its container in error messages. */
-  private async subPath({ path, files }: Mounted, subPath: string, subject: string): Promise<string> {
+  private async subPath(pod: Pod, { path, files }: Mounted, subPath: string, subject: string): Promise<string> {
     if (!files?.some((file) => file.path === subPath))
-      await this.os.prepareSubPath(path, subPath).catch(wrapError(`failed to prepare subPath for ${subject}`));
+      await this.os
+        .prepareSubPath(path, subPath, pod.metadata.namespace)
+        .catch(wrapError(`failed to prepare subPath for ${subject}`));
     return `${path}/${subPath}`;
   }
 
@@ -167,7 +169,11 @@ export class VolumeManager {
       return undefined;
     }
     if (volume.hostPath) {
-      const path = await this.os.hostPath(volume.hostPath.path, volume.hostPath.type ?? '');
+      const path = await this.os.hostPath(
+        volume.hostPath.path,
+        volume.hostPath.type ?? '',
+        inputs.pod.metadata.namespace,
+      );
       mounted.set(volume.name, { path });
       return undefined;
     }

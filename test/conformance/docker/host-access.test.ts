@@ -8,7 +8,7 @@ import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { missing } from './kubectl.ts';
 import { pod, RestartableCluster } from './restartable-cluster.ts';
 
-const flag = /is refused, because .* add --allow-host-access to /;
+const flag = /is refused, because .* add --allow-host-access=default to /;
 const mounts = (mount: object = {}) => ({ volumeMounts: [{ name: 'data', mountPath: '/data', ...mount }] });
 const withHostPath = (name: string, path: string, spec: object = {}, mount?: object) =>
   pod(name, { volumes: [{ name: 'data', hostPath: { path } }], ...spec }, mounts(mount));

@@ -140,7 +140,7 @@ skipIf(missing).describe('serve --docker', { timeout: 240_000 }, () => {
     const main = busybox('ls /home', { volumeMounts: [{ name: 'home', mountPath: '/home' }] });
     const reader = { ...spec, restartPolicy: 'Never', volumes, containers: [main] };
     await server.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'reader' }, spec: reader });
-    await eventually(['describe', 'pod/reader'], /is refused.* add --allow-host-access to "drydock serve"/);
+    await eventually(['describe', 'pod/reader'], /is refused.* add --allow-host-access=\S+ to "drydock serve"/);
     expect([...(await own()), ...(await own(other))].join()).not.toContain('-port-');
     await kubectl(['delete', 'service/outer', 'pod/reader']);
   });

@@ -105,12 +105,12 @@ export class DockerOs implements NodeOs {
     return this.podVolumes.setGroup(path, gid, onlyIfNeeded);
   }
 
-  prepareSubPath(path: string, subPath: string): Promise<void> {
-    return this.podVolumes.prepareSubPath(path, subPath);
+  prepareSubPath(path: string, subPath: string, namespace?: string): Promise<void> {
+    return this.podVolumes.prepareSubPath(path, subPath, namespace);
   }
 
-  hostPath(path: string, type: string): Promise<string> {
-    return prepareHostPath(this.host, this.volumes, path, type);
+  hostPath(path: string, type: string, namespace?: string): Promise<string> {
+    return prepareHostPath(this.host, this.volumes, path, type, namespace);
   }
 
   async stageDisk({ name, block }: DiskRequest): Promise<StagedDisk> {

@@ -5,6 +5,7 @@ import type { DockerSettings } from '../settings.ts';
 import { checkContainer, checkSandbox } from './host-access.ts';
 
 const plain = exampleContainer('busybox', ['true']);
+const { namespace } = exampleSandbox(0).metadata;
 const mount = { containerPath: '/data', hostPath: '/volume', readonly: false };
 const hostPort = (hostIp: string) => ({
   portMappings: [{ protocol: 'TCP' as const, containerPort: 80, hostPort: 8080, hostIp }],
@@ -13,7 +14,7 @@ const hostPort = (hostIp: string) => ({
 const sandbox = (change: Partial<PodSandboxConfig>) => (settings: DockerSettings) =>
   checkSandbox({ settings }, exampleSandbox(0, change));
 const container = (change: Partial<ContainerConfig>) => (settings: DockerSettings) =>
-  checkContainer({ settings }, { ...plain, ...change });
+  checkContainer({ settings }, namespace, { ...plain, ...change });
 const security = (change: Partial<ContainerConfig['securityContext']>) =>
   container({ securityContext: { ...plain.securityContext, ...change } });
 
@@ -33,8 +34,10 @@ test.each([
 ])('%s is refused unless host access is allowed', (what, check) => {
   expect(() => check({})).toThrow(`${what} is refused`);
   expect(() => check({ hostAccess: 'denied', command: 'drydock agent' })).toThrow(
-    'add --allow-host-access to "drydock agent"',
+    `add --allow-host-access=${namespace} to "drydock agent"`,
   );
+  expect(() => check({ hostAccess: ['monitoring'] })).toThrow(`add --allow-host-access=monitoring,${namespace} to`);
+  expect(() => check({ hostAccess: ['monitoring', namespace] })).not.toThrow();
   expect(() => check({ hostAccess: 'allowed' })).not.toThrow();
 });
 

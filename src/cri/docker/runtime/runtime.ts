@@ -122,10 +122,12 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
         'ImageVolumeMountFailed: a Docker host does not mount images as volumes',
       );
     // An earlier run with host access may have started the sandbox.
-    checkSandbox(this.host, sandboxConfigOf(sandbox));
-    checkContainer(this.host, config);
+    const pod = sandboxConfigOf(sandbox);
+    const { namespace } = pod.metadata;
+    checkSandbox(this.host, pod);
+    checkContainer(this.host, namespace, config);
     await this.setup.ensure(sandbox);
-    return this.mounts.withPinned(podSandboxId, config.mounts, (mounts) =>
+    return this.mounts.withPinned(podSandboxId, namespace, config.mounts, (mounts) =>
       this.createIn(sandbox, { ...config, mounts }),
     );
   }

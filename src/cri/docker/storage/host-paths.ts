@@ -8,6 +8,7 @@ import { RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { requireHostAccess } from '../runtime/host-access.ts';
+import { hasHostAccess } from '../settings.ts';
 import type { DataVolumes } from './data-volumes.ts';
 import { ignoreMissing, statInVolume } from './volume-files.ts';
 
@@ -53,10 +54,11 @@ export async function prepareHostPath(
   volumes: DataVolumes,
   path: string,
   type: string,
+  namespace?: string,
 ): Promise<string> {
   const normalized = posix.resolve('/', path);
-  const isOnHost = await isPathOfHost(host, volumes, normalized);
-  if (isOnHost) requireHostAccess(host, `the hostPath ${path}, which is outside the node's own folder,`);
+  const isOnHost = await isPathOfHost(host, volumes, normalized, namespace);
+  if (isOnHost) requireHostAccess(host, namespace, `the hostPath ${path}, which is outside the node's own folder,`);
   const folder = isOnHost ? '' : await volumes.nodeFolder();
   const creationMode = creationModes[type];
   const kind = kinds[type];
@@ -73,13 +75,17 @@ export async function prepareHostPath(
  * On a node that stands for the engine's host, a path stays where it exists, so that changing the flag never gives a pod
  * an empty volume in place of its data. A new path is on the host only if host access is allowed.
  */
-async function isPathOfHost(host: DockerHost, volumes: DataVolumes, path: string): Promise<boolean> {
-  const { nodeIsHost, hostAccess } = host.settings;
+async function isPathOfHost(
+  host: DockerHost,
+  volumes: DataVolumes,
+  path: string,
+  namespace?: string,
+): Promise<boolean> {
   if (isSystemPath(path)) return true;
-  if (!nodeIsHost) return false;
+  if (!host.settings.nodeIsHost) return false;
   const existsOnHost = async (each: string) => each === '/' || (await statOnHost(host, each).catch(ignoreMissing));
   if (await existsOnHost(path)) return true;
-  if (hostAccess !== 'allowed') return false;
+  if (!hasHostAccess(host.settings, namespace)) return false;
   // Creating a path also creates its parents, which would hide those in the node's folder.
   let firstMissing = path;
   while (!(await existsOnHost(posix.dirname(firstMissing)))) firstMissing = posix.dirname(firstMissing);

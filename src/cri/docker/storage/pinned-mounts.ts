@@ -26,12 +26,17 @@ export class PinnedMounts {
   }
 
   /** Calls `create` with the mounts for the engine. Rejects if the pod may not have one of them. */
-  async withPinned<T>(sandboxId: string, mounts: Mount[], create: (mounts: Mount[]) => Promise<T>): Promise<T> {
+  async withPinned<T>(
+    sandboxId: string,
+    namespace: string,
+    mounts: Mount[],
+    create: (mounts: Mount[]) => Promise<T>,
+  ): Promise<T> {
     const prefix = `${sandboxId}.${randomUUID()}.`;
     const pinned: Mount[] = [];
     try {
       for (const [i, mount] of mounts.entries())
-        pinned.push({ ...mount, hostPath: await this.sourceOf(mount, prefix + i) });
+        pinned.push({ ...mount, hostPath: await this.sourceOf(mount, namespace, prefix + i) });
       return await create(pinned);
     } catch (error) {
       await this.unpin(prefix).catch(() => {}); // they are also removed with the sandbox
@@ -49,10 +54,14 @@ export class PinnedMounts {
     return this.unpin(`${sandboxId}.`);
   }
 
-  private async sourceOf({ hostPath, volumePath = hostPath, containerPath }: Mount, name: string): Promise<string> {
+  private async sourceOf(
+    { hostPath, volumePath = hostPath, containerPath }: Mount,
+    namespace: string,
+    name: string,
+  ): Promise<string> {
     const source = await findInVolumes(this.host, volumePath, hostPath.slice(volumePath.length + 1));
     if (!source) {
-      requireHostAccess(this.host, `the mount at ${containerPath}, which is outside the node's own folder,`);
+      requireHostAccess(this.host, namespace, `the mount at ${containerPath}, which is outside the node's own folder,`);
       return hostPath;
     }
     if (terminationDirectory.test(source.root)) {

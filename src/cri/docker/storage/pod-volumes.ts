@@ -75,10 +75,10 @@ export class PodVolumes {
     await runAgent(await this.host.node(), 'volume-group', [path, gid, String(onlyIfNeeded)]);
   }
 
-  async prepareSubPath(path: string, subPath: string): Promise<void> {
+  async prepareSubPath(path: string, subPath: string, namespace?: string): Promise<void> {
     const inVolume = await findInVolumes(this.host, path, subPath);
     if (inVolume) return void (await statInVolume(this.host, inVolume, 'inherit'));
-    requireHostAccess(this.host, `a subPath of ${path}`);
+    requireHostAccess(this.host, namespace, `a subPath of ${path}`);
     await runOnHost(await this.host.node(), subPathCommand(path, subPath));
   }
 

@@ -53,14 +53,17 @@ it.each(['openjdk: not found', 'no match for platform in manifest'])(
 );
 
 it('a container that the node refuses', async () => {
-  const { message } = refusal('a privileged container');
+  const { message } = refusal('a privileged container', 'default');
   expect(await why({ state: waiting('CreateContainerError', message) })).toMatch(
     /^It cannot start: a privileged container is refused.*--allow-host-access.* if you trust the manifest/,
   );
 });
 
 it('a pod that the node refuses', async () => {
-  const warning = { ...event('web', 'FailedCreatePodSandBox', refusal('hostNetwork').message), type: 'Warning' };
+  const warning = {
+    ...event('web', 'FailedCreatePodSandBox', refusal('hostNetwork', 'default').message),
+    type: 'Warning',
+  };
   expect(await why({ state: waiting('ContainerCreating') }, warning)).toMatch(/hostNetwork is refused.* if you trust/);
 });
 
