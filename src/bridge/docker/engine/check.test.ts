@@ -112,6 +112,18 @@ needsPosix('Unix sockets').describe('checkEngine', () => {
     await checkEngine(startMockEngine({}), nodes, { ignoreHostNetworks: true });
   });
 
+  test.each(['10.244.1.0/24', '10.244.1.254/24'])(
+    "accepts OrbStack's interface at %s for the cluster's own network, but not another program's",
+    async (cidr) => {
+      const networks = [network('drydock-node-1', '10.244.1.0/24', nodeOf('mine', 'node-1'))];
+      setInterface('bridge101', cidr);
+      expect(await check({ networks })).toMatchObject({ warnings: [] });
+      await expect(check({})).rejects.toThrow('on bridge101');
+      setInterface('utun3', cidr);
+      await expect(check({ networks })).rejects.toThrow('on utun3');
+    },
+  );
+
   test('only warns about a wider network of this computer', async () => {
     setInterface('wlan0', '10.12.0.7/8');
     const { warnings } = await check({}, { podSubnet: ['10.244.1.0/24', '10.244.2.0/24'] });

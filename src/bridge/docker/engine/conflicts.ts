@@ -24,6 +24,8 @@ interface Network {
 }
 
 const nodeCidrBits = 24;
+/** This computer's interface for a Docker network: "br-992eeb924a8c" on Linux, "bridge101" on a Mac with OrbStack. */
+const engineBridge = /^(br-|bridge\d+$)/;
 
 const isOfCluster = (labels: Labels, cluster: string) =>
   cluster !== '' && !!labels?.[clusterLabel]?.startsWith(cluster);
@@ -75,9 +77,8 @@ export async function checkDockerNetworks(docker: DockerClient, nodes: NodesWant
  */
 export function checkHostNetworks(nodes: NodesWanted, ownSubnets: readonly string[]): string[] {
   const podCidrs = podCidrsOf(nodes);
-  // An engine on this computer has a bridge interface for each of its networks.
   const isOwnBridge = (name: string, cidr: string) =>
-    name.startsWith('br-') && ownSubnets.some((subnet) => containsCidr(subnet, cidr));
+    engineBridge.test(name) && ownSubnets.some((subnet) => containsCidr(subnet, cidr));
   const warnings: string[] = [];
   for (const [name, addresses = []] of Object.entries(networkInterfaces()))
     for (const { address, cidr } of addresses) {

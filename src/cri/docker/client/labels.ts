@@ -13,15 +13,7 @@ export const configLabel = 'dev.drydock.config';
 
 /** The values of `kindLabel`. "node" is on the node's own container, network and volume. */
 export type ResourceKind =
-  | 'node'
-  | 'sandbox'
-  | 'container'
-  | 'service-port'
-  | 'host-port'
-  | 'data'
-  | 'volume-holder'
-  | 'binfmt-check'
-  | 'cleanup';
+  'node' | 'sandbox' | 'container' | 'service-port' | 'host-port' | 'data' | 'volume-holder' | 'trial' | 'cleanup';
 
 export const labelsOf = (node: string, kind: ResourceKind) => ({
   [nodeLabel]: node,

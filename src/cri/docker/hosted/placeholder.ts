@@ -1,13 +1,26 @@
 // Replaces the placeholder of a hosted image with the agent (agent/hosted.c), which can exit with the program's code.
 
 import type { ImageConfig } from '../../../image-store/bundled-registry.ts';
+import { hostedContainerLabel } from '../../hosted-container.ts';
+import { executableName } from '../../hosted-exec.ts';
 import type { ContainerConfig } from '../../runtime.ts';
-import { namesHostedProgram, placeholder } from '../../v86/containers/hosted-images.ts';
+import { placeholder } from '../../v86/containers/hosted-images.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import type { NodeContainer } from '../host/node-container.ts';
 
 const copies = new WeakMap<NodeContainer, Promise<string>>();
+
+/** Whether the image's own process only sleeps. That of CoreDNS does so in a shell, instead of the placeholder. */
+export const isIdle = ({ Entrypoint, Labels }: ImageConfig): boolean =>
+  Entrypoint?.[0] === placeholder || Labels?.[hostedContainerLabel] === 'coredns';
+
+/** Whether the agent is the container's process. It is native, so the image's architecture does not matter then. */
+export const runsAgent = (command: readonly string[], image: ImageConfig): boolean =>
+  isIdle(image) &&
+  (command.length === 0 ||
+    command[0] === placeholder ||
+    executableName(command) === image.Labels?.[hostedContainerLabel]);
 
 /** Returns the configuration of any other container unchanged. */
 export async function withPlaceholder(
@@ -15,11 +28,10 @@ export async function withPlaceholder(
   config: ContainerConfig,
   image: ImageConfig,
 ): Promise<ContainerConfig> {
-  if (image.Entrypoint?.[0] !== placeholder) return config;
-  const isNamed = namesHostedProgram(config.command, image);
+  if (!isIdle(image)) return config;
   return {
     ...config,
-    command: isNamed ? [placeholder, ...config.command.slice(1)] : config.command,
+    command: runsAgent(config.command, image) ? [placeholder, ...config.command.slice(1)] : config.command,
     mounts: [...config.mounts, { containerPath: placeholder, hostPath: await agentOnHost(host), readonly: true }],
   };
 }

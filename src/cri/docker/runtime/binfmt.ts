@@ -3,8 +3,11 @@
 
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerClient } from '../client/client.ts';
-import { labelsOf } from '../client/labels.ts';
-import { ignoreRemoved } from '../host/node-resources.ts';
+import { succeedsInContainer } from './trial-run.ts';
+
+const remedy =
+  'In Docker Desktop, Rancher Desktop or Colima, run "docker run --privileged --rm tonistiigi/binfmt --install 386" ' +
+  'after each start of the engine. On Linux, install the package qemu-user-static';
 
 /**
  * Runs a program, because binfmt_misc need not be mounted where the engine sees it. `shellImage` provides a 386 image
@@ -18,23 +21,9 @@ export async function checkRuns386(
   const { Arch } = await docker.json<{ Arch: string }>('GET', '/version');
   const Image = Arch !== 'amd64' && (await shellImage());
   if (!Image) return;
-  const body = {
-    Image,
-    Cmd: ['true'],
-    Labels: labelsOf(nodeName, 'binfmt-check'),
-    HostConfig: { NetworkMode: 'none' },
-  };
-  const query = { platform: 'linux/386' };
-  const { Id } = await docker.json<{ Id: string }>('POST', '/containers/create', { query, body });
-  try {
-    await docker.json('POST', `/containers/${Id}/start`);
-    const { StatusCode } = await docker.json<{ StatusCode: number }>('POST', `/containers/${Id}/wait`);
-    if (StatusCode === 0) return;
-  } finally {
-    await ignoreRemoved(docker.json('DELETE', `/containers/${Id}`, { query: { force: true } }));
-  }
+  if (await succeedsInContainer(docker, nodeName, { Image, Cmd: ['true'], platform: 'linux/386' })) return;
   throw new RuntimeError(
     'FailedPrecondition',
-    `the bundled images are built for linux/386, and this ${Arch} engine has no emulator for that in binfmt_misc: install QEMU's, such as with the package qemu-user-static`,
+    `the bundled image's programs are built for linux/386, and this ${Arch} engine has no emulator for that. ${remedy}`,
   );
 }

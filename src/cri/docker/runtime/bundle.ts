@@ -14,6 +14,7 @@ import { formatImageReference, type ImageReference, imageRepository } from '../.
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerClient } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
+import { isIdle } from '../hosted/placeholder.ts';
 import type { BundledImages } from '../settings.ts';
 import { type InspectedImage, inspectImage } from './engine-images.ts';
 import { bundledPrefix } from './own-images.ts';
@@ -32,6 +33,8 @@ export interface BundledImage {
   /** The digest of its manifest. */
   digest: string;
   architecture: string;
+  /** The agent replaces its process, so it starts on any architecture. */
+  isIdle: boolean;
   /** "nginx 1.26.3". */
   description: string;
   /** Set if it differs from the requested version or program. */
@@ -120,6 +123,7 @@ export class Bundle {
         copy: `${bundledPrefix}${posix.basename(repositoryOf(entry))}:${tag}`,
         digest,
         architecture,
+        isIdle: isIdle(config ?? {}),
         description: describeEntry(entry),
         insteadOf,
       };

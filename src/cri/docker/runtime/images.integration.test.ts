@@ -249,7 +249,7 @@ skipIf(noEngine).describe('the images of a Docker node', { timeout: 180_000 }, (
     await writeBundle(directory, 'docker.io/library/busybox');
     const docker = new Arm64Client(engine.socketPath);
     await expect(imagesOn({ directory, offline: true }, docker).pull('mirror.gcr.io/library/busybox')).rejects.toThrow(
-      /linux\/386, and this arm64 engine has no emulator/,
+      /linux\/386, and this arm64 engine has no emulator.*Rancher Desktop.*binfmt --install 386.*On Linux/,
     );
     expect(await imagesOn(offline, docker).pull('hello-world')).toMatch(/^sha256:/);
     expect(await engine.docker.json('GET', '/containers/json', { query: { all: true } })).toEqual([]);

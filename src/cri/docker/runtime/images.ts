@@ -9,6 +9,7 @@ import { formatImageReference, fullName, parseImageReference } from '../../image
 import { type Image, type PullOptions, RuntimeError } from '../../runtime.ts';
 import { DockerApiError, type DockerClient } from '../client/client.ts';
 import type { DockerHost } from '../host/host.ts';
+import { runsAgent } from '../hosted/placeholder.ts';
 import { checkRuns386 } from './binfmt.ts';
 import { Bundle, type BundledImage, type MissingImage } from './bundle.ts';
 import { EngineImages, type InspectedImage, inspectImage } from './engine-images.ts';
@@ -76,7 +77,7 @@ export class DockerImages {
   private async load(full: string, bundled: BundledImage | MissingImage, context = ''): Promise<string> {
     if ('reason' in bundled) throw pullError(full, 'FailedPrecondition', context + bundled.reason);
     try {
-      if (bundled.architecture === '386') await this.checkArchitecture();
+      if (needs386(bundled)) await this.checkArchitecture();
       return (await this.bundle.load(bundled)).Id;
     } catch (error) {
       throw error instanceof RuntimeError ? pullError(full, error.reason, context + error.message) : error;
@@ -110,10 +111,14 @@ export class DockerImages {
   }
 
   /** What the engine needs to create a container of this image, and the image's user without its group. */
-  async forContainer(name: string): Promise<{ name: string; user: string; config: ImageConfig; platform?: string }> {
+  async forContainer(
+    name: string,
+    command: readonly string[] = [],
+  ): Promise<{ name: string; user: string; config: ImageConfig; platform?: string }> {
     const found = await this.resolve(name);
     if (!found) throw new RuntimeError('NotFound', `failed to resolve image "${name}": not found`);
     const { bundled, image } = found;
+    if (bundled?.architecture === '386' && !runsAgent(command, image.Config ?? {})) await this.checkArchitecture();
     return {
       name: found.name,
       user: imageUserName(image.Config?.User),
@@ -130,7 +135,7 @@ export class DockerImages {
     if (!bundled) return { ...status, native: true, ...(this.engine.isLocal(image, name) && { local: true }) };
 
     // The copy is reported as absent until a pull has checked that it can run.
-    if (bundled.architecture === '386' && !this.runs386) return undefined;
+    if (needs386(bundled) && !this.runs386) return undefined;
     if (bundled.role !== 'stand-in') return bundled.insteadOf ? { ...status, insteadOf: bundled.insteadOf } : status;
     const notPulled = this.offline ? 'Drydock runs with --offline' : this.failedPulls.get(fullName(name));
     return notPulled ? { ...status, insteadOf: bundled.insteadOf ?? bundled.description, notPulled } : undefined;
@@ -152,6 +157,8 @@ export class DockerImages {
     }
   }
 }
+
+const needs386 = ({ architecture, isIdle }: BundledImage) => architecture === '386' && !isIdle;
 
 const pullError = (full: string, reason: RuntimeError['reason'], message: string) =>
   new RuntimeError(reason, `failed to pull and unpack image "${full}": ${message}`);

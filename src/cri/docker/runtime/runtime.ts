@@ -12,7 +12,7 @@ import { DockerApiError, type DockerClient } from '../client/client.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { ignoreRemoved } from '../host/node-resources.ts';
-import { withPlaceholder } from '../hosted/placeholder.ts';
+import { runsAgent, withPlaceholder } from '../hosted/placeholder.ts';
 import { HostPorts } from '../network/host-ports.ts';
 import type { NodeRules } from '../network/node-rules.ts';
 import { PodNetwork } from '../network/pod-network.ts';
@@ -24,6 +24,7 @@ import { checkContainer, checkSandbox } from './host-access.ts';
 import { DockerImages } from './images.ts';
 import { DockerInspector } from './inspector.ts';
 import { followToEnd, logLines, logQuery } from './logs.ts';
+import { withSupportedPrivileges } from './no-new-privileges.ts';
 import { DockerProcesses } from './processes.ts';
 import { SandboxSetup } from './sandbox-setup.ts';
 
@@ -134,8 +135,9 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
 
   private async createIn(sandbox: Inspected, config: cri.ContainerConfig): Promise<string> {
     const pod = sandboxConfigOf(sandbox);
-    const image = await this.images.forContainer(config.image);
-    const body = containerRequest(await withPlaceholder(this.host, config, image.config), {
+    const image = await this.images.forContainer(config.image, config.command);
+    const supported = await withSupportedPrivileges(this.host, config, runsAgent(config.command, image.config));
+    const body = containerRequest(await withPlaceholder(this.host, supported, image.config), {
       image,
       nodeName: this.host.nodeName,
       sandboxId: sandbox.Id,

@@ -1,0 +1,121 @@
+// A real engine that imitates other hosts. Each imitation changes only the requests in which that host differs.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { ScaledClock } from '../../env/scaled-clock.ts';
+import { skipIf } from '../../lib/testing/skip.ts';
+import { noImage, publicDirectory } from '../../machine/testing/image.ts';
+import type { ContainerConfig } from '../runtime.ts';
+import { exampleContainer, exampleSandbox } from '../testing/conformance-examples.ts';
+import { DockerClient } from './client/client.ts';
+import { createDockerNode } from './index.ts';
+import { noEngine, startTestEngine, type TestEngine } from './testing/engine.ts';
+
+interface CreateRequest {
+  Cmd?: string[];
+  Entrypoint?: string[];
+  HostConfig: { SecurityOpt?: string[] };
+}
+
+interface Imitation {
+  /** Fields that replace those of a response, by path. */
+  responses?: Record<string, object>;
+  /** Whether the container's first exec fails. */
+  cannotExecute?(request: CreateRequest, platform: unknown): boolean;
+}
+
+function imitate({ responses = {}, cannotExecute }: Imitation): void {
+  const { json } = DockerClient.prototype;
+  const spy = vi.spyOn(DockerClient.prototype, 'json');
+  spy.mockImplementation(async function (this: DockerClient, method, path, call = {}) {
+    const request = call.body as CreateRequest;
+    const fails = path === '/containers/create' && cannotExecute?.(request, call.query?.['platform']);
+    const failing = {
+      query: { name: call.query?.['name'] },
+      body: { ...request, Image: 'busybox', Entrypoint: ['false'] },
+    };
+    const response = await json.call(this, method, path, fails ? failing : call);
+    return responses[path] ? { ...(response as object), ...responses[path] } : response;
+  });
+  onTestFinished(() => spy.mockRestore());
+}
+
+const placeholder = '/usr/local/bin/hosted-program';
+const coreDns = 'registry.k8s.io/coredns/coredns:v1.12.1';
+const gatewayProxy = 'drydock.dev/gateway-proxy:v1.6.1';
+
+skipIf(noEngine).describe('a Docker node', { timeout: 180_000 }, () => {
+  let engine: TestEngine;
+  beforeAll(async () => {
+    engine = await startTestEngine();
+  }, 180_000);
+  afterAll(() => engine?.stop(), 60_000);
+
+  async function startNode() {
+    const settings = { publish: {}, bundledImages: { directory: join(publicDirectory, 'images'), offline: true } };
+    const node = createDockerNode(new ScaledClock(), { socketPath: engine.socketPath, nodeName: 'node-1', settings });
+    onTestFinished(() => node.clear());
+    const network = { nodeIp: '10.244.1.2', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16', routes: [] };
+    await node.os.configureNetwork({ ...network, nodeName: 'node-1' });
+    const { runtime } = node;
+    const sandbox = await runtime.runPodSandbox(exampleSandbox(1));
+    let attempt = 0;
+    /** Resolves with the ID and the status file of the container's running process. */
+    async function run(config: ContainerConfig) {
+      await runtime.pullImage(config.image);
+      const id = await runtime.createContainer(sandbox, { ...config, metadata: { name: 'main', attempt: attempt++ } });
+      await runtime.startContainer(id);
+      const { State } = await engine.docker.json<{ State: { Pid: number } }>('GET', `/containers/${id}/json`);
+      return { id, status: readFileSync(`/proc/${State.Pid}/status`, 'utf8') };
+    }
+    return { node, run };
+  }
+
+  skipIf(noImage).test('on arm64 without an emulator, starts hosted programs and refuses 386 programs', async () => {
+    const { node, run } = await startNode();
+    imitate({
+      responses: { '/version': { Arch: 'arm64' } },
+      cannotExecute: ({ Entrypoint }, platform) => platform === 'linux/386' && Entrypoint?.[0] !== placeholder,
+    });
+    for (const [image, command] of [
+      [coreDns, []],
+      [coreDns, ['/coredns']],
+      [gatewayProxy, []],
+    ] as [string, string[]][]) {
+      const { id } = await run({ ...exampleContainer(image, command), args: ['-conf', 'Corefile'] });
+      expect(await node.runtime.imageStatus(image)).toBeDefined();
+      expect(await node.control.hostedContainers(id)).toMatchObject([
+        { hasPlaceholder: true, command: [placeholder, '-conf', 'Corefile'] },
+      ]);
+    }
+    const advice = /arm64 engine has no emulator.*Rancher Desktop.*binfmt --install 386.*On Linux/;
+    await expect(run(exampleContainer(gatewayProxy, ['sh']))).rejects.toThrow(advice);
+    await expect(node.runtime.pullImage('registry.k8s.io/ingress-nginx/controller:v1.12.1')).rejects.toThrow(advice);
+  });
+
+  const withoutEscalation = (config: ContainerConfig) => ({
+    ...config,
+    securityContext: { ...config.securityContext, noNewPrivs: true },
+  });
+  const sleeper = exampleContainer('busybox', ['sleep', '1000']);
+  const appArmor = { '/info': { SecurityOptions: ['name=apparmor', 'name=seccomp,profile=builtin'] } };
+
+  test('with AppArmor, enforces allowPrivilegeEscalation: false', async () => {
+    const { run } = await startNode();
+    imitate({ responses: appArmor });
+    expect((await run(withoutEscalation(sleeper))).status).toMatch(/NoNewPrivs:\s+1/);
+  });
+
+  skipIf(noImage).test("under Ubuntu's snap, starts hosted programs and refuses to weaken any other", async () => {
+    const { run } = await startNode();
+    imitate({
+      responses: appArmor,
+      cannotExecute: ({ HostConfig }) => HostConfig.SecurityOpt?.includes('no-new-privileges') ?? false,
+    });
+    expect((await run(withoutEscalation(exampleContainer(gatewayProxy, [])))).status).toContain('hosted-program');
+    for (const config of [sleeper, exampleContainer(gatewayProxy, ['sh'])])
+      await expect(run(withoutEscalation(config))).rejects.toThrow(/allowPrivilegeEscalation: false.*snap/);
+    expect((await run(sleeper)).status).toContain('sleep');
+  });
+});
