@@ -46,6 +46,7 @@ const hostAccessFlag = strings(
   "Allow pods that can become root on the Docker engine's host: in all namespaces, or with =NAMESPACE in one",
   { bare: 'true' },
 );
+const addonsFlag = strings('addons', 'Add-ons to enable, such as gateway-api,knative-serving');
 const publishFlag = array('publish', 'Publish a port of the cluster at another local port: LOCAL:CLUSTER, as 8080:80');
 const dryRunFlag = bool('dry-run', 'Print what would be done with Docker, without doing it');
 const storageFlags = [
@@ -61,6 +62,10 @@ const commands: Command[] = [
     flags: [
       ...contentFlags,
       int('nodes', 'Number of nodes, 1 to 8 (default: as many as the cluster has, or 2 for a new one)'),
+      text('config', "kind's configuration file, or - for standard input: nodes, labels, ports and mounts"),
+      array('mount', 'Make a folder of this computer a path of the nodes, for hostPath volumes: HOST:NODE[:ro]'),
+      array('allow-mount', 'Consent to mounts in this folder, if it is outside the current one'),
+      addonsFlag,
       hostAccessFlag,
       publishFlag,
       dryRunFlag,
@@ -72,6 +77,7 @@ const commands: Command[] = [
     ],
     notes: [
       'The control plane runs in a browser tab. After Ctrl-C, the pods keep running and all data is kept.',
+      'The nodes, ports, mounts, add-ons and host access are stored. An empty value clears one, as in --mount=',
       'drydock down removes the cluster. In a checkout: npm start -- up [options]',
     ],
     run: pageCommands.up,
@@ -194,7 +200,7 @@ const commands: Command[] = [
       text('hollow-unknown-programs', 'What a Job or init container does if it cannot be simulated: wait or complete', {
         default: 'wait',
       }),
-      strings('addons', 'Add-ons to enable, such as gateway-api,knative-serving'),
+      addonsFlag,
       int('nodes', 'Run 1 to 8 nodes on one Docker engine: the one that the docker command uses, or --docker'),
       hostAccessFlag,
       publishFlag,

@@ -38,7 +38,7 @@ test.each(['0', '9'])('rejects --nodes=%s', (nodes) => {
   expect(() => read(`--nodes=${nodes}`)).toThrow('--nodes must be a whole number from 1 to 8');
 });
 
-test.each(['80', '0:80', '8080:65536', '0.0.0.0:8080:80', '8080:80/udp', ''])('rejects --publish=%s', (entry) => {
+test.each(['80', '0:80', '8080:65536', '0.0.0.0:8080:80', '8080:80/udp'])('rejects --publish=%s', (entry) => {
   expect(() => read(`--publish=${entry}`)).toThrow('--publish must be LOCAL:CLUSTER');
 });
 

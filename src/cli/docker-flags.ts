@@ -46,7 +46,10 @@ export function readDockerClusterFlags(
 } {
   return {
     nodes: flags.changed('nodes') ? wholeNumber(flags, 'nodes', 1, maxDockerNodes) : undefined,
-    settings: { ...readAccessSettings(flags, subcommand), publish: parsePublish(flags.list('publish')) },
+    settings: {
+      ...readAccessSettings(flags, subcommand),
+      publish: parsePublish(flags.list('publish').filter(Boolean)),
+    },
   };
 }
 

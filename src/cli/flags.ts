@@ -1,5 +1,6 @@
 // Validates the values of flags that several subcommands share.
 
+import { findAddon } from '../addons/registry.ts';
 import { agentAddress, isAgent } from '../bridge/docker/agent/agents.ts';
 import { CliError } from '../command/errors.ts';
 import type { Flags } from '../command/flags.ts';
@@ -26,6 +27,12 @@ export function oneOf<T extends string>(
   const choice = choices.find((each) => each === value);
   if (choice !== undefined) return choice;
   throw new CliError(`--${name} must be one of ${[...new Set(choices)].join(', ')}, not ${JSON.stringify(value)}`);
+}
+
+/** The add-ons' own names. Throws if one is unknown. */
+export function addonsFlag(flags: Flags): string[] {
+  const names = flags.list('addons').filter(Boolean);
+  return [...new Set(names.map((name) => findAddon(name).name))];
 }
 
 const reasons: Record<string, string> = {

@@ -1,12 +1,11 @@
 // The flags of `drydock serve`.
 
-import { findAddon } from '../addons/registry.ts';
 import { checkControllersForAddons, readControllerList } from '../bridge/headless/controller-list.ts';
 import type { ServeOptions } from '../bridge/headless/options.ts';
 import { maxNodes } from '../bridge/headless/pod-cidr.ts';
 import type { Flags } from '../command/flags.ts';
 import { unknownProgramPolicies } from '../cri/hollow/unknown-programs.ts';
-import { oneOf, optional, portFlag, wholeNumber } from './flags.ts';
+import { addonsFlag, oneOf, optional, portFlag, wholeNumber } from './flags.ts';
 import { readServeDockerFlags } from './serve-docker-flags.ts';
 
 const hollowNodesForCommand = 2;
@@ -18,10 +17,7 @@ export function readServeOptions(flags: Flags, hasCommand = false): ServeOptions
   const compactionInterval = flags.duration('etcd-compaction-interval');
   if (compactionInterval < 0) throw new Error('--etcd-compaction-interval must not be negative');
   const docker = readServeDockerFlags(flags);
-  const addons = flags
-    .list('addons')
-    .filter(Boolean)
-    .map((name) => findAddon(name).name);
+  const addons = addonsFlag(flags);
   if (addons.length > 0 && !controllers) throw new Error('--addons cannot be used with --no-controllers');
   if (flags.changed('controllers') && !controllers)
     throw new Error('--controllers cannot be used with --no-controllers');

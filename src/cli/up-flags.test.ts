@@ -13,7 +13,25 @@ test('keeps the flags for the command that continues', () => {
   expect(args).toEqual(['--no-open', '--nodes=3']);
 });
 
+test('reads mounts, and tells a cleared setting from one that stays', () => {
+  const read = (...args: string[]) => readUpFlags(parseFlags(['up', ...args]));
+  expect(read('--mount=./a,b:/data/', '--mount', '/x:y:/srv:ro').mounts).toEqual([
+    { source: './a,b', target: '/data', readOnly: false },
+    { source: '/x:y', target: '/srv', readOnly: true },
+  ]);
+  const unchanged = { mounts: undefined, addons: undefined, publish: undefined, hostAccess: undefined };
+  expect(read()).toMatchObject(unchanged);
+  const { mounts, addons, publish, hostAccess } = read('--mount=', '--addons=', '--publish=', '--allow-host-access=');
+  expect([mounts, addons, publish, hostAccess]).toEqual([[], [], {}, 'denied']);
+  expect(read('--config', '-').config).toBe('-');
+});
+
 test.each([
+  ['--mount=./data', '--mount must be HOST:NODE'],
+  ['--mount=./data:data', 'NODE must be an absolute path'],
+  ['--mount=./data:/data:readonly', '--mount must be HOST:NODE or HOST:NODE:ro'],
+  ['--mount=./data:/x/..', 'NODE must not be the root directory'],
+  ['--addons=dashboard', 'unknown add-on "dashboard"'],
   ['--host=0.0.0.0', 'unknown flag: --host'],
   ['--docker=/a.sock,/b.sock', '--docker must name one engine'],
   ['--docker=tcp://engine.example:2375', '--docker must be a unix socket'],

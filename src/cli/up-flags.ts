@@ -1,11 +1,14 @@
 // The flags of `drydock up` and `drydock down`.
 
+import { posix } from 'node:path';
 import { expandHome } from '../bridge/files/expand-home.ts';
+import { nodePathProblem } from '../bridge/up/settings/mounts.ts';
 import type { SettingsFlags } from '../bridge/up/settings/settings.ts';
 import type { Flags } from '../command/flags.ts';
+import type { NodeMount } from '../cri/docker/settings.ts';
 import { checkDirectoryFlag } from './built-site.ts';
 import { readDockerClusterFlags } from './docker-flags.ts';
-import { dockerSockets, optional, portFlag } from './flags.ts';
+import { addonsFlag, dockerSockets, optional, portFlag } from './flags.ts';
 import { readOutboundFlags } from './outbound-flags.ts';
 
 export type UpFlags = ReturnType<typeof readUpFlags>;
@@ -35,9 +38,29 @@ function readSettingsFlags(flags: Flags): SettingsFlags {
   const { nodes, settings } = readDockerClusterFlags(flags, 'up');
   return {
     nodes,
+    config: optional(flags, 'config'),
+    mounts: flags.changed('mount') ? parseMounts(flags.list('mount').filter(Boolean)) : undefined,
+    allowedMounts: flags.list('allow-mount').filter(Boolean),
+    addons: flags.changed('addons') ? addonsFlag(flags) : undefined,
     hostAccess: flags.changed('allow-host-access') ? settings.hostAccess : undefined,
     publish: flags.changed('publish') ? settings.publish : undefined,
   };
+}
+
+const mountSyntax = /^(?<source>.+?):(?<target>[^:]+)(?::(?<mode>r[ow]))?$/;
+
+function parseMounts(entries: string[]): NodeMount[] {
+  const mounts = entries.map((entry) => {
+    const { source, target = '', mode } = mountSyntax.exec(entry)?.groups ?? {};
+    const usage = `--mount must be HOST:NODE or HOST:NODE:ro, such as ./data:/data, not ${JSON.stringify(entry)}`;
+    if (!source) throw new Error(usage);
+    const problem = nodePathProblem(target);
+    if (problem) throw new Error(`${usage}: NODE ${problem}`);
+    return { source, target: posix.resolve(target), readOnly: mode === 'ro' };
+  });
+  const twice = mounts.find((mount, i) => mounts.findIndex(({ target }) => target === mount.target) !== i);
+  if (twice) throw new Error(`--mount names the node's path ${twice.target} twice`);
+  return mounts;
 }
 
 /** Throws if the flags are invalid. */

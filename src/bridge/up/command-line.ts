@@ -1,8 +1,13 @@
-// Formats a Drydock command for a message.
+// How and where the user runs Drydock.
 
-/** How the user runs a subcommand. npm sets these variables for its scripts. */
-export function commandLine(subcommand: string): string {
+/** npm sets these variables for its scripts. */
+function isInClone(): boolean {
   const { npm_package_name: packageName, npm_lifecycle_event: script = '' } = process.env;
-  const isInClone = packageName === 'drydock' && ['start', 'serve'].includes(script);
-  return `${isInClone ? 'npm start --' : 'drydock'} ${subcommand}`;
+  return packageName === 'drydock' && ['start', 'serve'].includes(script);
 }
+
+/** A subcommand, for a message. */
+export const commandLine = (subcommand: string): string => `${isInClone() ? 'npm start --' : 'drydock'} ${subcommand}`;
+
+/** The user's current folder. npm runs its scripts in the clone. */
+export const userDirectory = (): string => (isInClone() && process.env['INIT_CWD']) || process.cwd();

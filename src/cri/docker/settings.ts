@@ -12,8 +12,20 @@ export interface DockerSettings {
    * port to use instead of the same number.
    */
   publish?: Readonly<Record<number, number>> | undefined;
+  mounts?: readonly NodeMount[] | undefined;
   /** The images that come with Drydock. If omitted, there are none. */
   bundledImages?: BundledImages | undefined;
+}
+
+/** A folder or file of the user's computer, which pods reach as a hostPath without host access. */
+export interface NodeMount {
+  /** Its real path on the computer. */
+  source: string;
+  /** Its normalized path on the node. */
+  target: string;
+  readOnly: boolean;
+  /** Default: every node. */
+  node?: string;
 }
 
 export interface BundledImages {

@@ -1,6 +1,6 @@
 // Acts on files that pods can change at any moment. Upstream: pkg/volume/util/subpath.
 //
-// A file is named by HOST_PID ROOT VOLUME PATH. ROOT is a directory of the host that no pod can replace. VOLUME must resolve beneath ROOT, and PATH beneath VOLUME.
+// A file is named by HOST_PID ROOT VOLUME PATH. ROOT is a directory or file of that process's mount namespace that no pod can replace. VOLUME must resolve beneath ROOT, and PATH beneath VOLUME.
 // Invariant: below ROOT, the kernel follows no symlink and no "..", and a name is resolved only once.
 #include "agent.h"
 #include "volumes.h"
@@ -11,12 +11,16 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 // As in storage/volume-files.ts.
 #define EXIT_ESCAPES 3
 #define EXIT_MISSING 4
 #define MAX_DEPTH 256
 #define MAX_SYMLINKS 40
+// Of linux/mount.h, which conflicts with sys/mount.h.
+#define OPEN_TREE_CLONE 1
+#define MOVE_MOUNT_F_EMPTY_PATH 4
 
 // Exits if `result` is negative.
 static int must(int result, const char *what) {
@@ -89,7 +93,7 @@ static const char *path_of(int fd) {
 
 static int open_volume(char **argv) {
   enter_host(argv[0]);
-  return open_beneath(must(open(argv[1], O_PATH | O_DIRECTORY), argv[1]), argv[2], 0);
+  return open_beneath(must(open(argv[1], O_PATH), argv[1]), argv[2], 0);
 }
 
 // HOST_PID ROOT VOLUME PATH MODE: prints the file's st_mode. If it is missing, creates it with the st_mode MODE, unless that is 0. "inherit" is the volume's.
@@ -114,12 +118,18 @@ int read_in_volume(char **argv) {
   return 0;
 }
 
-// HOST_PID ROOT VOLUME PATH TARGET: bind-mounts the file or directory at TARGET, which it creates along with its parent.
+// HOST_PID ROOT VOLUME PATH TARGET [TARGET_PID]: bind-mounts the file or directory at TARGET, which it creates along with its parent.
+// TARGET is in the mount namespace of TARGET_PID, if that is given, which needs Linux 5.2.
 int pin_mount(char **argv) {
   int source = open_beneath(open_volume(argv), argv[3], 0);
-  const char *target = argv[4];
+  const char *target = argv[4], *target_pid = argv[5];
+  if (target_pid) {
+    source = must(syscall(SYS_open_tree, source, "", OPEN_TREE_CLONE | AT_EMPTY_PATH | AT_RECURSIVE), "open_tree");
+    enter_host(target_pid);
+  }
   mkdir(dirname(strdup(target)), 0700); // if that fails, so does the next step
   must(S_ISDIR(mode_of(source)) ? mkdir(target, 0700) : mknod(target, S_IFREG | 0600, 0), target);
+  if (target_pid) return must(syscall(SYS_move_mount, source, "", AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH), "move_mount");
   return must(mount(path_of(source), target, NULL, MS_BIND | MS_REC, NULL), "mount");
 }
 

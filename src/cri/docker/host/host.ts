@@ -13,6 +13,7 @@ import { HostEthernet } from '../network/ethernet.ts';
 import { type NodeServices, openNodeServices } from '../network/node-services.ts';
 import { type Siblings, siblingsOn } from '../network/siblings.ts';
 import type { DockerSettings } from '../settings.ts';
+import { mountsOf } from '../storage/node-mounts.ts';
 import { ensureAgentImage } from './agent-image.ts';
 import { type AgentSession, openAgent } from './agent-session.ts';
 import { sysctlSteps } from './host-tools.ts';
@@ -156,7 +157,7 @@ export class DockerHost {
   private async start(): Promise<NodeContainer> {
     const { network } = this;
     if (!network) throw new RuntimeError('Unavailable', 'cni plugin not initialized: the node has no pod CIDR');
-    const id = await startNodeContainer(this.docker, this.names, network);
+    const id = await startNodeContainer(this.docker, this.names, network, mountsOf(this));
     const session = await openAgent(this.docker, id);
     if (this.closed) {
       session.close();
@@ -179,7 +180,8 @@ export class DockerHost {
 
   /** Opens the node's services for pods, and describes the running container. */
   private async initialize(session: AgentSession, id: string, network: NodeNetworkConfig): Promise<NodeContainer> {
-    if (this.services) await openNodeServices(session, this.services);
+    const { docker, clock, services } = this;
+    if (services) await openNodeServices(session, services, { docker, clock, podCidr: network.podCidr });
     const node = { ...(await inspectNodeContainer(this.docker, this.name, id, session)), network };
     // Without the cluster's Ethernet, no device has the node's own address.
     const ownAddress = this.ethernet || node.ip === network.nodeIp ? [] : ['address', 'lo', `${network.nodeIp}/32`];

@@ -3,11 +3,12 @@
 import type { Agent } from '../../../machine/agent.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import type { DockerClient } from '../client/client.ts';
-import { clusterLabel } from '../client/labels.ts';
+import { clusterLabel, configLabel } from '../client/labels.ts';
+import { type BoundMount, checkSources } from '../storage/node-mounts.ts';
 import { ensureAgentImage } from './agent-image.ts';
 import type { AgentSession } from './agent-session.ts';
 import { findOwnContainer, type InspectedNode, refuseSecondKubelet } from './node-ownership.ts';
-import { type NodeNames, nodeRequest } from './node-requests.ts';
+import { mountsLabel, type NodeNames, nodeRequest } from './node-requests.ts';
 import { killContainers } from './node-resources.ts';
 
 const parentPidLine = /^PPid:\s+(?<pid>\d+)/m;
@@ -32,20 +33,26 @@ export async function startNodeContainer(
   docker: DockerClient,
   names: NodeNames,
   network: NodeNetworkConfig,
+  mounts: readonly BoundMount[],
 ): Promise<string> {
   const image = await ensureAgentImage(docker);
   let found = await findOwnContainer(docker, names);
-  // It has another agent version, or belongs to a cluster that no longer exists.
-  if (found && (found.Image !== image || (found.Config.Labels?.[clusterLabel] ?? '') !== names.cluster)) {
+  // It has another agent version or other mounts, or belongs to a cluster that no longer exists.
+  const isOutdated = ({ Image, Config: { Labels } }: InspectedNode) =>
+    Image !== image ||
+    Labels?.[configLabel] !== mountsLabel(mounts) ||
+    (Labels?.[clusterLabel] ?? '') !== names.cluster;
+  if (found && isOutdated(found)) {
     await docker.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
     found = undefined;
   }
   if (found) await refuseSecondKubelet(docker, names, found);
-  const create = { query: { name: names.name }, body: nodeRequest(names, image, network) };
+  const create = { query: { name: names.name }, body: nodeRequest(names, image, network, mounts) };
   const id = found?.Id ?? (await docker.json<{ Id: string }>('POST', '/containers/create', create)).Id;
   if (!found?.State.Running) {
     // Pods that outlived the node's container have lost their network. They restart, as after a reboot.
     await killContainers(docker, names.nodeName);
+    checkSources(mounts);
     await docker.json('POST', `/containers/${id}/start`);
   }
   return id;

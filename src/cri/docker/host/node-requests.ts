@@ -1,7 +1,8 @@
 // Engine requests that create a node's volume, network and container, which share one name. The dry run prints them.
 
 import type { NodeNetworkConfig } from '../../node-os.ts';
-import { clusterLabel, labelsOf } from '../client/labels.ts';
+import { clusterLabel, configLabel, labelsOf } from '../client/labels.ts';
+import type { BoundMount } from '../storage/node-mounts.ts';
 
 /** Positions in the pod CIDR. */
 const gatewayOffset = 1;
@@ -40,14 +41,22 @@ export const networkRequest = (names: NodeNames, podCidr: string) => ({
   Driver: 'bridge',
   CheckDuplicate: true,
   Labels: labelsFor(names),
-  IPAM: { Config: [{ Subnet: podCidr, IPRange: halvesOf(podCidr)[0], Gateway: addressIn(podCidr, gatewayOffset) }] },
+  IPAM: { Config: [{ Subnet: podCidr, IPRange: halvesOf(podCidr)[0], Gateway: gatewayOf(podCidr) }] },
 });
 
+/** The value of the label that tells whether a node's container has these mounts. */
+export const mountsLabel = (mounts: readonly BoundMount[]) => (mounts.length > 0 ? JSON.stringify(mounts) : undefined);
+
 /** The node's container. */
-export const nodeRequest = (names: NodeNames, image: string, config: NodeNetworkConfig) => ({
+export const nodeRequest = (
+  names: NodeNames,
+  image: string,
+  config: NodeNetworkConfig,
+  mounts: readonly BoundMount[] = [],
+) => ({
   Image: image,
   Hostname: names.nodeName,
-  Labels: labelsFor(names),
+  Labels: { ...labelsFor(names), [configLabel]: mountsLabel(mounts) },
   HostConfig: {
     // Needed to enter pod network namespaces and the engine's mount namespace, and to mount and chown volumes there.
     CapAdd: ['SYS_ADMIN', 'SYS_PTRACE', 'NET_ADMIN', 'DAC_READ_SEARCH'],
@@ -59,12 +68,22 @@ export const nodeRequest = (names: NodeNames, image: string, config: NodeNetwork
     CgroupnsMode: 'host',
     IpcMode: 'shareable',
     NetworkMode: names.name,
-    Mounts: [volumeMount(volumeRequest(names))],
+    Mounts: [
+      volumeMount(volumeRequest(names)),
+      ...mounts.map(({ source, root, readOnly }) => ({
+        Type: 'bind',
+        Source: source,
+        Target: root,
+        ReadOnly: readOnly,
+      })),
+    ],
     Sysctls: { 'net.ipv4.ip_forward': '1' },
     LogConfig: { Type: 'none' },
   },
   NetworkingConfig: { EndpointsConfig: { [names.name]: { IPAMConfig: { IPv4Address: addressOf(config) } } } },
 });
+
+export const gatewayOf = (cidr: string): string => addressIn(cidr, gatewayOffset);
 
 const addressOf = ({ podCidr, nodeIp }: NodeNetworkConfig) =>
   inRange(podCidr, nodeIp) ? nodeIp : addressIn(podCidr, nodeOffset);

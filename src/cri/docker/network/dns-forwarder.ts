@@ -5,8 +5,8 @@
 import type { Duplex } from '../../../lib/socket.ts';
 import type { ContainerHost, Datagram, DatagramPort } from '../../hosted-container.ts';
 
-const embeddedDns = '127.0.0.11';
-const dnsPort = 53;
+export const embeddedDns = '127.0.0.11';
+export const dnsPort = 53;
 const anyPort = 0;
 const headerBytes = 12;
 /** A query's ID has 16 bits. */

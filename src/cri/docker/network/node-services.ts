@@ -8,7 +8,8 @@ import { acceptConnections } from '../../v86/network/connections.ts';
 import { containerSockets } from '../../v86/network/container-sockets.ts';
 import { openDatagrams } from '../../v86/network/datagrams.ts';
 import type { AgentSession } from '../host/agent-session.ts';
-import { forwardDns } from './dns-forwarder.ts';
+import { answerComputerNames, type ComputerLookup, computerAddress } from './computer-names.ts';
+import { dnsPort, forwardDns } from './dns-forwarder.ts';
 
 /** Ports of the node. */
 export type NodePorts = Pick<ContainerHost, 'signal' | 'listen' | 'accept'>;
@@ -25,16 +26,24 @@ export interface NodeServices {
   };
 }
 
-export async function openNodeServices({ agent, ended }: AgentSession, services: NodeServices): Promise<void> {
+export async function openNodeServices(
+  { agent, ended }: AgentSession,
+  services: NodeServices,
+  lookup: ComputerLookup,
+): Promise<void> {
   const controller = new AbortController();
   void ended.then(() => controller.abort());
   const { signal } = controller;
   const { address, port, take } = services.apiServer;
   await agent.batch(['address', 'lo', `${address}/32`]);
   await acceptConnections(agent, ['host', address, 'port', String(port)], signal, take);
+  const computer = computerAddress(lookup, (until) => openDatagrams(agent, 0, until));
   const ports = {
     signal,
-    listen: (each: number) => openDatagrams(agent, each, signal),
+    async listen(each: number) {
+      const opened = await openDatagrams(agent, each, signal);
+      return each === dnsPort ? answerComputerNames(opened, computer) : opened;
+    },
     ...containerSockets(agent, [], signal),
   };
   if (services.dns) services.dns(ports);

@@ -1,16 +1,17 @@
 // hostPath volumes on a Docker node. A path such as /mnt/data is in the node's own folder, as it is in the node's
 // container in kind. A system directory can only mean that of the engine's host.
 
-import { constants } from 'node:fs';
+import { constants, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { isWithin } from '../../node-files.ts';
-import { RuntimeError } from '../../runtime.ts';
+import { type Mount, RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { requireHostAccess } from '../runtime/host-access.ts';
 import { hasHostAccess } from '../settings.ts';
 import type { DataVolumes } from './data-volumes.ts';
-import { ignoreMissing, statInVolume } from './volume-files.ts';
+import { mountAt, mountsOf } from './node-mounts.ts';
+import { findInVolumes, ignoreMissing, nodePathOf, statInVolume } from './volume-files.ts';
 
 const systemTrees = [
   ...['/bin', '/boot', '/dev', '/etc', '/home', '/lib', '/lib64', '/proc', '/root', '/run', '/sbin', '/sys', '/usr'],
@@ -81,6 +82,7 @@ async function isPathOfHost(
   path: string,
   namespace?: string,
 ): Promise<boolean> {
+  if (mountAt(mountsOf(host), path)) return false;
   if (isSystemPath(path)) return true;
   if (!host.settings.nodeIsHost) return false;
   const existsOnHost = async (each: string) => each === '/' || (await statOnHost(host, each).catch(ignoreMissing));
@@ -104,5 +106,47 @@ async function statInFolder(host: DockerHost, root: string, path: string, mode?:
   const [, top = ''] = path.split('/');
   const standardMode = standardDirectories.get(top);
   if (standardMode) await statInVolume(host, { root, volume: '', path: top }, standardMode);
-  return statInVolume(host, { root, volume: '', path }, mode);
+  return statInVolume(host, (await findInVolumes(host, root, path)) ?? { root, volume: '', path }, mode);
+}
+
+/** Adds the node's mounts that are below a container's hostPath, as a recursive bind mount would have them. */
+export async function withNestedMounts(host: DockerHost, mounts: Mount[]): Promise<Mount[]> {
+  const ofNode = mountsOf(host).toReversed();
+  if (ofNode.length === 0) return mounts;
+  const all = [...mounts];
+  for (const { hostPath, volumePath = hostPath, containerPath, readonly } of mounts) {
+    const parent = await findInVolumes(host, volumePath, hostPath.slice(volumePath.length + 1));
+    const nodePath = parent && nodePathOf(parent);
+    if (!parent || !nodePath) continue;
+    for (const { source, target } of ofNode.filter((each) => each.target.startsWith(`${nodePath}/`))) {
+      const below = target.slice(nodePath.length);
+      const mountPoint = posix.join(containerPath, below);
+      if (all.some((each) => each.containerPath === mountPoint)) continue;
+      // The engine cannot create a mount point below a read-only mount.
+      const mode = statSync(source).isDirectory() ? directoryMode : creationModes['FileOrCreate'];
+      await statInVolume(host, { ...parent, path: posix.dirname(parent.path + below) }, directoryMode);
+      await statInVolume(host, { ...parent, path: parent.path + below }, mode);
+      all.push({ hostPath: hostPath + below, volumePath, containerPath: mountPoint, readonly });
+    }
+  }
+  return all;
+}
+
+/**
+ * The engine refuses HostToContainer for a path of the host whose mount is private, as / is in Docker Desktop and WSL.
+ * Nothing could propagate from it, and node-exporter needs nothing to.
+ */
+export async function withPossiblePropagation(host: DockerHost, mount: Mount): Promise<Mount> {
+  const { propagation, ...withoutPropagation } = mount;
+  if (propagation !== 'HostToContainer') return mount;
+  const { agent, hostPid } = await host.node();
+  const [mountInfo] = await agent.read([`/proc/${hostPid}/mountinfo`]);
+  const [deepest] = new TextDecoder()
+    .decode(mountInfo)
+    .split('\n')
+    .map((line) => ({ point: line.split(' ')[4] ?? '', propagates: / (?:shared|master):\d/.test(line) }))
+    .filter(({ point }) => point && isWithin(mount.hostPath, point))
+    .toReversed()
+    .toSorted((a, b) => b.point.length - a.point.length);
+  return deepest?.propagates ? mount : withoutPropagation;
 }

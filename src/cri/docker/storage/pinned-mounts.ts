@@ -11,6 +11,7 @@ import type { DockerHost } from '../host/host.ts';
 import { runAgent } from '../host/host-tools.ts';
 import { pinDirectory } from '../host/mount-cleanup.ts';
 import { requireHostAccess } from '../runtime/host-access.ts';
+import { withNestedMounts, withPossiblePropagation } from './host-paths.ts';
 import { findInVolumes, runInVolume } from './volume-files.ts';
 
 /** The kubelet's directory for a termination message. A pod gets only the file, and so cannot replace it. */
@@ -35,8 +36,8 @@ export class PinnedMounts {
     const prefix = `${sandboxId}.${randomUUID()}.`;
     const pinned: Mount[] = [];
     try {
-      for (const [i, mount] of mounts.entries())
-        pinned.push({ ...mount, hostPath: await this.sourceOf(mount, namespace, prefix + i) });
+      for (const [i, mount] of (await withNestedMounts(this.host, mounts)).entries())
+        pinned.push(await this.pin(mount, namespace, prefix + i));
       return await create(pinned);
     } catch (error) {
       await this.unpin(prefix).catch(() => {}); // they are also removed with the sandbox
@@ -54,24 +55,21 @@ export class PinnedMounts {
     return this.unpin(`${sandboxId}.`);
   }
 
-  private async sourceOf(
-    { hostPath, volumePath = hostPath, containerPath }: Mount,
-    namespace: string,
-    name: string,
-  ): Promise<string> {
+  private async pin(mount: Mount, namespace: string, name: string): Promise<Mount> {
+    const { hostPath, volumePath = hostPath, containerPath } = mount;
     const source = await findInVolumes(this.host, volumePath, hostPath.slice(volumePath.length + 1));
     if (!source) {
       requireHostAccess(this.host, namespace, `the mount at ${containerPath}, which is outside the node's own folder,`);
-      return hostPath;
+      return withPossiblePropagation(this.host, mount);
     }
     if (terminationDirectory.test(source.root)) {
-      if (hostPath === `${source.root}/termination-log`) return hostPath;
+      if (hostPath === `${source.root}/termination-log`) return mount;
       throw new RuntimeError('InvalidArgument', `the volume at ${containerPath} has an invalid name`);
     }
-    if (hostPath === source.root) return hostPath;
+    if (hostPath === source.root) return mount;
     const target = `${await this.directory()}/${name}`;
     await this.changes.run(() => runInVolume(this.host, 'pin', source, target));
-    return target;
+    return { ...mount, hostPath: target, readonly: mount.readonly || Boolean(source.mount?.readOnly) };
   }
 
   private async unpin(prefix: string): Promise<void> {

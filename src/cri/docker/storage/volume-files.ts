@@ -9,6 +9,7 @@ import { isWithin } from '../../node-files.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { dataVolumePrefix } from './data-volumes.ts';
+import { type BoundMount, mountAt, mountsOf } from './node-mounts.ts';
 
 /** A path, split where pods begin to control it. */
 export interface VolumePath {
@@ -18,6 +19,8 @@ export interface VolumePath {
   volume: string;
   /** Below `volume`. */
   path: string;
+  /** If set, `root` is this mount's, in the node's container. */
+  mount?: BoundMount;
 }
 
 /** The exit codes of agent/volumes.c. */
@@ -25,6 +28,7 @@ const exitCodes = { escapes: 3, missing: 4 };
 
 const podVolume = /^\/pods\/[^/]+\/(?:volumes|memory)\/[^/]+/;
 const dataVolume = /^(?:volume-[^/]+\/_data\/data|files-[^/]+\/_data)(?=\/|$)/;
+const nodeFolder = /files-[^/]+\/_data$/;
 const decoder = new TextDecoder();
 
 async function rootOf(host: DockerHost, path: string): Promise<string | undefined> {
@@ -40,18 +44,32 @@ async function rootOf(host: DockerHost, path: string): Promise<string | undefine
 /** `path` is relative to `volume`. Undefined if that is not in one of the cluster's Docker volumes. */
 export async function findInVolumes(host: DockerHost, volume: string, path = ''): Promise<VolumePath | undefined> {
   const root = await rootOf(host, volume);
-  return root === undefined ? undefined : { root, volume: volume.slice(root.length), path };
+  if (root === undefined) return undefined;
+  const found = { root, volume: volume.slice(root.length), path };
+  const nodePath = nodePathOf(found);
+  const mount = nodePath === undefined ? undefined : mountAt(mountsOf(host), nodePath);
+  if (!nodePath || !mount) return found;
+  const inMount = (each: string) => each.slice(mount.target.length);
+  return isWithin(found.volume, mount.target)
+    ? { root: mount.root, volume: inMount(found.volume), path, mount }
+    : { root: mount.root, volume: '', path: inMount(nodePath), mount };
+}
+
+/** The path as a hostPath names it. Undefined unless it is in the node's folder or in one of its mounts. */
+export function nodePathOf({ root, volume, path, mount }: VolumePath): string | undefined {
+  return mount || nodeFolder.test(root) ? posix.resolve(`/${mount?.target ?? ''}/${volume}/${path}`) : undefined;
 }
 
 /** Rejects with PermissionDenied if the path leaves its volume, and with NotFound if it does not exist. */
 export async function runInVolume(
   host: DockerHost,
   subcommand: 'volume-stat' | 'volume-read' | 'pin',
-  { root, volume, path }: VolumePath,
+  { root, volume, path, mount }: VolumePath,
   argument: string | number,
 ): Promise<Uint8Array> {
-  const { agent, hostPid } = await host.node();
-  const stream = agent.exec({ command: ['/agent', subcommand, hostPid, root, volume, path, argument].map(String) });
+  const { agent, hostPid, pid } = await host.node();
+  const args = mount ? [pid, root, volume, path, argument, hostPid] : [hostPid, root, volume, path, argument];
+  const stream = agent.exec({ command: ['/agent', subcommand, ...args].map(String) });
   const [stdout, stderr, result] = await Promise.all([collect(stream.stdout), collect(stream.stderr), stream.result]);
   const exitCode = exitCodeOf(result);
   if (exitCode === 0) return stdout;

@@ -1,0 +1,88 @@
+// Resolves the mounts that the user or a course's file asks for.
+// Invariant: a stored source is a real path, and is in the current folder unless the user has consented.
+
+import { lstatSync, mkdirSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, dirname, join, posix, resolve } from 'node:path';
+import { workerNodes } from '../../../cluster/config/config.ts';
+import { dockerClusterConfig } from '../../../cluster/config/docker-cluster.ts';
+import type { NodeMount } from '../../../cri/docker/settings.ts';
+import { isWithin } from '../../../cri/node-files.ts';
+import { attempt, messageOf } from '../../../lib/errors.ts';
+import { shellQuote } from '../../../lib/shell-quote.ts';
+import { expandHome } from '../../files/expand-home.ts';
+import { stateDirectory } from '../../files/state-directory.ts';
+import type { Terminal } from './terminal.ts';
+
+export const nodeNameAt = (index: number): string => workerNodes(dockerClusterConfig(index + 1))[index]?.name ?? '';
+
+export function nodePathProblem(path: string): string | undefined {
+  if (!path.startsWith('/')) return 'must be an absolute path';
+  return posix.resolve(path) === '/' ? 'must not be the root directory' : undefined;
+}
+
+/** As in kind, a relative path starts at the current folder, wherever the file is. It need not exist. */
+export const realSource = (path: string, directory: string): string =>
+  realPath(resolve(directory, expandHome(path) ?? ''));
+
+function realPath(path: string): string {
+  if (exists(path)) return realpathSync.native(path);
+  return join(realPath(dirname(path)), basename(path));
+}
+
+const exists = (path: string) => attempt(() => lstatSync(path)) !== undefined;
+
+/** Where a WSL shell often starts: the user's folder on Windows, or one above it. */
+const windowsHome = /^\/mnt(?:\/[a-z](?:\/Users(?:\/[^/]+)?)?)?$/i;
+
+/** Such a folder is no project. It holds the user's keys, or the cluster's. */
+const holdsPrivateFiles = (directory: string) =>
+  windowsHome.test(directory) ||
+  [homedir(), stateDirectory()].some((each) => isWithin(realPath(resolve(each)), directory));
+
+/** Rejects unless the user agrees to each mount that needs it. `allowed` are the paths of --allow-mount. */
+export async function requireConsent(
+  mounts: readonly NodeMount[],
+  stored: readonly NodeMount[],
+  allowed: readonly string[],
+  terminal: Terminal,
+): Promise<void> {
+  const current = realPath(terminal.directory);
+  const isProject = !holdsPrivateFiles(current);
+  const folders = [...(isProject ? [current] : []), ...allowed.map((path) => realSource(path, current))];
+  const hasConsent = ({ source, readOnly }: NodeMount) =>
+    folders.some((folder) => isWithin(source, folder)) ||
+    stored.some((old) => old.source === source && (readOnly || !old.readOnly));
+  const bySource = Map.groupBy(
+    mounts.filter((mount) => !hasConsent(mount)),
+    ({ source }) => source,
+  );
+  if (bySource.size === 0) return;
+  const request = [
+    isProject
+      ? `mounts outside the current folder (${current}) need your consent:`
+      : `mounts need your consent, because the current folder (${current}) holds private files:`,
+    ...bySource.entries().map(([source, uses]) => {
+      const access = uses.every(({ readOnly }) => readOnly) ? 'read' : 'read, change and delete';
+      return `  any pod could ${access} ${JSON.stringify(source)}, as root`;
+    }),
+  ].join('\n');
+  const answer = await terminal.confirm(`These ${request}\nMount them?`);
+  if (answer) return;
+  if (answer === false) throw new Error('the mounts were declined, and nothing was changed');
+  const flags = [...bySource.keys()].map((source) => `--allow-mount=${shellQuote(source)}`);
+  throw new Error(`${request}\nTo consent, run this in a terminal, or add: ${flags.join(' ')}`);
+}
+
+/** Docker would create a missing folder too, but as root. */
+export function createMissingSources(mounts: readonly NodeMount[], terminal: Terminal): void {
+  for (const { source } of mounts) {
+    if (exists(source)) continue;
+    try {
+      mkdirSync(source, { recursive: true });
+    } catch (error) {
+      throw new Error(`the folder ${source} does not exist, and cannot be created: ${messageOf(error)}`);
+    }
+    terminal.print(`Created the folder ${source}, to mount it.`);
+  }
+}
