@@ -49,10 +49,11 @@ const hostAccessFlag = strings(
 const addonsFlag = strings('addons', 'Add-ons to enable, such as gateway-api,knative-serving');
 const publishFlag = array('publish', 'Publish a port of the cluster at another local port: LOCAL:CLUSTER, as 8080:80');
 const dryRunFlag = bool('dry-run', 'Print what would be done with Docker, without doing it');
-const storageFlags = [
-  text('data-dir', 'Data directory (default: in memory)'),
-  bool('recover', 'Recover a damaged data directory up to the last good record, and keep the old files'),
-];
+const recoverFlag = bool(
+  'recover',
+  'Recover a damaged data directory up to the last good record, and keep the old files',
+);
+const storageFlags = [text('data-dir', 'Data directory (default: in memory)'), recoverFlag];
 const recoverNote = 'Run without --recover first, to see what would be lost.';
 
 const commands: Command[] = [
@@ -70,23 +71,25 @@ const commands: Command[] = [
       publishFlag,
       dryRunFlag,
       array('docker', "The engine's socket (default: the one that the docker command uses)"),
+      bool('foreground', 'Keep running in this process until Ctrl-C, as for CI'),
+      recoverFlag,
       bool('update-kubeconfig', 'Also add the context drydock-up to your own kubeconfig'),
       bool('no-open', "Print the page's URL without opening a browser"),
       int('port', 'Port of the page (default: the last one used, or the first free one from 4173)'),
       bool('offline', "Use bundled images without asking their registries, and block the page's outbound requests"),
     ],
     notes: [
-      'The control plane runs in a browser tab. After Ctrl-C, the pods keep running and all data is kept.',
-      'The nodes, ports, mounts, add-ons and host access are stored. An empty value clears one, as in --mount=',
-      'drydock down removes the cluster. In a checkout: npm start -- up [options]',
+      'It returns when the nodes are Ready, and the cluster keeps running.',
+      'Settings are stored for the next run. An empty value clears one, as in --mount=',
+      'drydock down stops the cluster. In a checkout: npm start -- up [options]',
     ],
     run: pageCommands.up,
   },
   {
     use: 'down',
-    short: 'Stop drydock up, and remove its containers, networks, images and kubeconfig',
+    short: 'Stop the cluster of drydock up, and remove its containers, networks, images and kubeconfig',
     flags: [
-      bool('volumes', 'Also remove the data volumes. The next drydock up starts a new cluster'),
+      bool('volumes', 'Also delete its objects and data volumes. The next drydock up starts a new cluster'),
       array('docker', "The engine's socket (default: the one that drydock up used)"),
       text('data-dir', 'Remove the stopped cluster of drydock serve --data-dir instead. The directory is kept'),
     ],

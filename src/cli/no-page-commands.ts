@@ -12,6 +12,7 @@ const refuse = (subject: string) => async () => {
 export const pageCommands: typeof commands.pageCommands = {
   page: refuse('without a subcommand (see --help), it'),
   up: refuse('up'),
+  upProcess: refuse('up'),
   class: refuse('class'),
   check: refuse('check'),
   export: refuse('export'),

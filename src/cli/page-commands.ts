@@ -7,6 +7,8 @@ import type { Call } from './commands.ts';
 export const pageCommands = {
   page: async (call: Call) => (await import('./page.ts')).servePage(call),
   up: async (call: Call) => (await import('./up.ts')).up(call),
+  /** The detached process that `up` starts. */
+  upProcess: async () => (await import('./up-process.ts')).runDetached(),
   class: async (call: Call) => (await import('./class.ts')).serveClass(call),
   check: async (call: Call) => (await import('./check.ts')).checkCourse(call),
   export: async (call: Call) => (await import('./export.ts')).exportSite(call),

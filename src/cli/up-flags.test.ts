@@ -1,16 +1,25 @@
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseFlags } from './dispatch.ts';
 import { readDownFlags, readUpFlags } from './up-flags.ts';
 
 test("opens a browser, finds the engine and leaves the user's kubeconfig alone by default", () => {
-  const defaults = { nodes: undefined, open: true, socketPath: undefined, port: undefined, updateKubeconfig: false };
+  const defaults = {
+    nodes: undefined,
+    open: true,
+    socketPath: undefined,
+    port: undefined,
+    updateKubeconfig: undefined,
+  };
   expect(readUpFlags(parseFlags(['up']))).toMatchObject(defaults);
   expect(readDownFlags(parseFlags(['down']))).toEqual({ volumes: false, socketPath: undefined });
 });
 
-test('keeps the flags for the command that continues', () => {
-  const { args } = readUpFlags(parseFlags(['up', '--no-open', '--nodes', '3']));
-  expect(args).toEqual(['--no-open', '--nodes=3']);
+test('has only the settings of the site that are on the command line', () => {
+  const siteOf = (...flags: string[]) => readUpFlags(parseFlags(['up', ...flags])).site;
+  expect(siteOf()).toEqual({});
+  expect(siteOf('--offline=false', '--course=labs')).toEqual({ offline: false, course: resolve('labs') });
+  expect(siteOf('--course=', '--allow=', '--registry-mirror=')).toEqual({ course: '', allow: [], mirrors: [] });
 });
 
 test('reads mounts, and tells a cleared setting from one that stays', () => {

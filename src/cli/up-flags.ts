@@ -1,9 +1,11 @@
 // The flags of `drydock up` and `drydock down`.
 
-import { posix } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { expandHome } from '../bridge/files/expand-home.ts';
+import { userDirectory } from '../bridge/up/command-line.ts';
 import { nodePathProblem } from '../bridge/up/settings/mounts.ts';
 import type { SettingsFlags } from '../bridge/up/settings/settings.ts';
+import type { SiteSettings } from '../bridge/up/state.ts';
 import type { Flags } from '../command/flags.ts';
 import type { NodeMount } from '../cri/docker/settings.ts';
 import { checkDirectoryFlag } from './built-site.ts';
@@ -15,22 +17,30 @@ export type UpFlags = ReturnType<typeof readUpFlags>;
 
 /** Throws if the flags are invalid. */
 export function readUpFlags(flags: Flags) {
-  const directory = optional(flags, 'directory');
-  checkDirectoryFlag(directory);
-  const isSwitch = (name: string, value: string) => flags.spec(name)?.bare === value;
   return {
-    args: flags.given.map(([name, value]) => (isSwitch(name, value) ? `--${name}` : `--${name}=${value}`)),
-    ...readDockerClusterFlags(flags, 'up'),
     ...readSettingsFlags(flags),
+    site: readSiteFlags(flags),
     socketPath: oneSocket(flags),
-    updateKubeconfig: flags.bool('update-kubeconfig'),
+    updateKubeconfig: flags.changed('update-kubeconfig') ? flags.bool('update-kubeconfig') : undefined,
     open: !flags.bool('no-open'),
     dryRun: flags.bool('dry-run'),
+    foreground: flags.bool('foreground'),
+    recover: flags.bool('recover'),
     port: flags.changed('port') ? portFlag(flags) : undefined,
-    directory,
-    course: expandHome(optional(flags, 'course')),
-    offline: flags.bool('offline'),
-    outside: readOutboundFlags(flags),
+  };
+}
+
+/** Has only the settings that are on the command line. An empty value clears one. */
+function readSiteFlags(flags: Flags): Partial<SiteSettings> {
+  const { allow, offline, mirrors } = readOutboundFlags(flags);
+  const folder = (name: string) => flags.string(name) && resolve(userDirectory(), expandHome(flags.string(name)) ?? '');
+  checkDirectoryFlag(folder('directory') || undefined);
+  return {
+    ...(flags.changed('directory') && { directory: folder('directory') }),
+    ...(flags.changed('course') && { course: folder('course') }),
+    ...(flags.changed('offline') && { offline }),
+    ...(flags.changed('allow') && { allow: allow.filter(Boolean) }),
+    ...(flags.changed('registry-mirror') && { mirrors }),
   };
 }
 

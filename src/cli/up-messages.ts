@@ -1,63 +1,73 @@
 // What `drydock up` prints.
 
-import { userKubeconfig } from '../bridge/site/user-kubeconfig.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
 import type { UpPlan } from '../bridge/up/plan.ts';
 import type { Obstacle } from '../bridge/up/readiness.ts';
-import { contextName, type UpFiles } from '../bridge/up/state.ts';
-import { hostAccessFlag } from '../cri/docker/settings.ts';
+import type { Launch } from '../bridge/up/run.ts';
+import { describeSettings } from '../bridge/up/settings/settings.ts';
+import { contextName, type RunningUp, type UpFiles } from '../bridge/up/state.ts';
 import { pluralize } from '../lib/pluralize.ts';
 import { quotePath } from './quote.ts';
-import type { UpFlags } from './up-flags.ts';
 
-export const exportLine = (files: UpFiles): string => `export KUBECONFIG=${quotePath(files.kubeconfig)}`;
+type Stored = Pick<Launch, 'settings' | 'site' | 'userKubeconfig'>;
+
+export const waitingForLock = 'Waiting for another drydock up or drydock down to finish.';
 
 /** Says beforehand what will be created and removed. */
-export function describePlan(plan: UpPlan, files: UpFiles, { updateKubeconfig }: UpFlags): string {
-  const { isNew, nodes, missing, surplus, settings } = plan;
+export function describePlan(plan: UpPlan, stored: Stored, files: UpFiles): string {
+  const { isNew, nodeNames, missing, surplus } = plan;
   const steps = [
     ...missing.map(
-      ({ nodeName, podCidr }) =>
-        `create ${nodeName}: a container, a volume and a network (${podCidr}) named drydock-${nodeName}`,
+      ({ name, podCidr }) => `create ${name}: a container, a volume and a network (${podCidr}) named drydock-${name}`,
     ),
-    ...surplus.map((nodeName) => `remove ${nodeName} and its pods`),
+    ...surplus.map((name) => `remove ${name} and its pods`),
     'create containers and volumes for pods, and load the images drydock/agent and drydock/bundled/*',
     'publish load balancer ports, node ports and hostPorts on 127.0.0.1',
-    `write a kubeconfig and its state to ${files.directory}`,
-    ...(updateKubeconfig ? [`add the context ${contextName} to ${userKubeconfig(process.env, files.kubeconfig)}`] : []),
+    `keep the cluster's objects and a kubeconfig in ${files.directory}`,
+    ...(stored.userKubeconfig ? [`add the context ${contextName} to ${stored.userKubeconfig}`] : []),
   ];
   return [
     `Engine: ${plan.engine}, at unix://${plan.socketPath}`,
-    `To ${isNew ? 'start a' : 'resume the'} cluster with ${pluralize(nodes.length, 'node')}, Drydock will`,
+    `To ${isNew ? 'start a' : 'resume the'} cluster with ${pluralize(nodeNames.length, 'node')}, Drydock will`,
     ...steps.map((step) => `  - ${step}`),
-    ...(settings.hostAccess === 'allowed'
-      ? [`Warning: with ${hostAccessFlag}, any manifest that you apply can become root on the engine's host.`]
-      : []),
+    ...describeStored(stored),
     ...plan.warnings,
   ].join('\n');
 }
 
-export function describeObstacle(obstacle: Obstacle, link: string): string {
-  if (obstacle.kind === 'node') return `${obstacle.nodeName} is not Ready: ${obstacle.message}`;
-  if (obstacle.kind === 'api')
-    return 'The control plane in the tab has not started yet. If you have paused the cluster, resume it.';
-  const { port } = new URL(link);
-  return `No browser tab has connected yet. Open this link, and follow any notice at the top of the page:
-  ${link}
-If the browser is on another computer, forward the port first: ssh -L ${port}:127.0.0.1:${port} HOST`;
+/** The settings in effect, which the command line may not show. */
+export function describeStored({ settings, site }: Stored): string[] {
+  const siteFlags = [
+    ...(site.offline ? ['--offline'] : []),
+    ...(site.course ? [`--course=${quotePath(site.course)}`] : []),
+    ...(site.directory ? [`--directory=${quotePath(site.directory)}`] : []),
+    ...site.allow.map((host) => `--allow=${host}`),
+    ...site.mirrors.map(({ registry, url }) => `--registry-mirror=${registry}=${url}`),
+  ];
+  return [...describeSettings(settings), ...(siteFlags.length > 0 ? [`Also in effect: ${siteFlags.join(' ')}`] : [])];
 }
 
-export const heldWrite = 'A request is waiting because the cluster is paused. Press Resume or Step in the page.';
+export const describeMigration = ({ link }: RunningUp): string =>
+  `This cluster's objects are still in your browser. To move them to this computer's disk, open this link in the browser
+that you used before. Until then, its pods and volumes stay as they are.
+  ${link}
+If that browser's data is gone, press Ctrl-C, and delete the cluster and its volumes with: ${commandLine('down --volumes')}`;
 
-export function alreadyRunning(files: UpFiles): string {
-  const running = files.readRunning();
-  if (!running) return 'another drydock up or drydock down is in progress: try again in a moment';
-  if (!running.link)
-    return `the cluster is already starting, in process ${running.pid}, which may still be building the page and images.
-  Wait for the link in its terminal, or stop it with: ${commandLine('down')}`;
-  return `the cluster is already running, in process ${running.pid}. To change its flags, press Ctrl-C there first.
-  Its page, for any browser:  ${running.link}
-  For kubectl:                ${exportLine(files)}`;
+export const describeObstacle = (obstacle: Obstacle): string =>
+  obstacle.kind === 'node'
+    ? `${obstacle.nodeName} is not Ready: ${obstacle.message}`
+    : 'The API server does not respond.';
+
+export const describeReady = ({ nodeNames: { length } }: UpPlan): string =>
+  `${pluralize(length, 'node')} ${length === 1 ? 'is' : 'are'} Ready.`;
+
+export function describeAccess({ link, isForeground }: RunningUp, files: UpFiles, { userKubeconfig }: Stored): string {
+  return [
+    `\nTo point kubectl and Helm at the cluster:\n  export KUBECONFIG=${quotePath(files.kubeconfig)}`,
+    ...(userKubeconfig ? [`or, with ${userKubeconfig}:\n  kubectl config use-context ${contextName}`] : []),
+    `To watch, pause and break it, open:\n  ${link}`,
+    `It runs until ${isForeground ? 'Ctrl-C or ' : ''}you stop it with:\n  ${commandLine('down')}`,
+  ].join('\n');
 }
 
 /** Adds a remedy to the error of a full disk. The engine's client does so for the engine's disk. */
@@ -69,14 +79,14 @@ export function withRemedy(error: unknown, files: UpFiles): unknown {
 
 export interface Ending {
   wasReady: boolean;
+  isNew: boolean;
   isByDown: boolean;
 }
 
-/** `args` are the flags of this run, which the next one needs again. */
-export function describeEnding({ wasReady, isByDown }: Ending, args: readonly string[]): string {
+export function describeEnding({ wasReady, isNew, isByDown }: Ending): string {
   if (isByDown) return `Stopped by ${commandLine('down')}.`;
-  if (!wasReady) return 'Stopped before the nodes were Ready. What this run created is removed.';
+  if (isNew && !wasReady) return 'Stopped before the nodes were Ready. What this run created is removed.';
   return `Stopped. The pods keep running, and the cluster's objects and data are kept.
-  To continue:   ${commandLine(['up', ...args.map(quotePath)].join(' '))}
+  To continue:   ${commandLine('up')}
   To remove it:  ${commandLine('down')}`;
 }

@@ -1,190 +1,183 @@
-// `drydock up`: a cluster whose control plane runs in a tab, and whose nodes run on the user's Docker engine.
+// `drydock up`: starts or finds the process that runs a cluster on the user's Docker engine, and returns when that is Ready.
 
 import { once } from 'node:events';
+import { createReadStream, existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockEngine } from '../bridge/docker/engine/lock.ts';
-import type { Lock } from '../bridge/files/directory-lock.ts';
-import { defaultPort } from '../bridge/site/bridged-site.ts';
-import { loopback } from '../bridge/site/tab-proxy.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { userKubeconfig } from '../bridge/site/user-kubeconfig.ts';
+import { buildOf, findRunning, spawnBackground, stopRunning } from '../bridge/up/background.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
-import { downSignal, lockUpFiles } from '../bridge/up/lock.ts';
 import { planUp, type UpPlan } from '../bridge/up/plan.ts';
-import { UpRun } from '../bridge/up/run.ts';
-import type { UpServer } from '../bridge/up/server.ts';
-import { contextName, UpFiles } from '../bridge/up/state.ts';
-import { abortable } from '../lib/async/abortable.ts';
-import { messageOf } from '../lib/errors.ts';
-import { pluralize } from '../lib/pluralize.ts';
+import { waitForNodes } from '../bridge/up/readiness.ts';
+import type { Launch } from '../bridge/up/run.ts';
+import { apiOf } from '../bridge/up/running-api.ts';
+import { resolveSettings } from '../bridge/up/settings/settings.ts';
+import { type RunningUp, type SiteSettings, UpFiles } from '../bridge/up/state.ts';
+import { DockerClient } from '../cri/docker/client/client.ts';
+import { realClock } from '../env/scaled-clock.ts';
+import { attempt } from '../lib/errors.ts';
 import { builtSite } from './built-site.ts';
 import type { Call } from './commands.ts';
-import { bundledImagesOf } from './docker-flags.ts';
-import { listenError } from './flags.ts';
-import { courseOverlay, showPage } from './page.ts';
 import { readUpFlags, type UpFlags } from './up-flags.ts';
 import {
-  alreadyRunning,
-  describeEnding,
+  describeAccess,
+  describeMigration,
   describeObstacle,
   describePlan,
-  type Ending,
-  exportLine,
-  heldWrite,
-  withRemedy,
+  describeReady,
+  describeStored,
+  waitingForLock,
 } from './up-messages.ts';
 
-/** How many ports after the default one a new cluster may use. */
-const otherPorts = 100;
-/** A tab from the last run polls every second. */
-const reconnectMs = 1200;
-const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', downSignal] as const;
-/** The shell's exit code for a command that Ctrl-C has ended. */
-const interrupted = 130;
+const pollMs = 25;
+/** How long a running cluster may take to recover, as after a restart of Docker. */
+const recoveryMs = 30_000;
 
 /** @public Also used by scripts/start.mjs. */
 export { readUpFlags };
 
-export const up = ({ flags }: Call): Promise<void> => upFrom(readUpFlags(flags), async () => builtSite());
+export const up = ({ flags, entry }: Call): Promise<void> => upFrom(readUpFlags(flags), entry, async () => builtSite());
 
 /**
- * Runs until a signal arrives, and then exits. `defaultSite` is called once the checks have passed.
+ * Resolves when the cluster is Ready, or with --foreground never. `entry` is the module of the `drydock` command.
+ * `defaultSite` is called once the checks have passed, if the cluster must be started.
  * @public Also called by scripts/start.mjs.
  */
-export async function upFrom(flags: UpFlags, defaultSite: () => Promise<string>): Promise<void> {
+export async function upFrom(
+  flags: UpFlags,
+  entry: URL,
+  defaultSite: (hasCourse: boolean) => Promise<string>,
+): Promise<void> {
   const files = new UpFiles();
-  if (flags.dryRun) {
-    console.log(`${describePlan(await planUp(files, flags), files, flags)}\nThis was a dry run: nothing was changed.`);
-    return;
-  }
-  const lock = await lockUpFiles(files);
-  if (!lock) throw new Error(alreadyRunning(files));
-  let engineLock: Lock | undefined;
-  let ending: Ending;
-  try {
-    const plan = await planUp(files, flags);
-    engineLock = await lockEngine(plan.socketPath, plan.nodes[0]?.nodeName ?? '');
-    ending = await runUntilStopped(files, plan, flags, defaultSite);
-  } catch (error) {
-    throw withRemedy(error, files);
-  } finally {
-    // Another user of the engine could not replace the stale socket of an unreleased lock.
-    await engineLock?.release();
-    await lock.release();
-  }
-  console.log(`\n${describeEnding(ending, flags.args)}`);
-  process.exit(ending.wasReady ? 0 : interrupted);
-}
-
-interface Site {
-  directory: string;
-  overlay: Awaited<ReturnType<typeof courseOverlay>>;
-}
-
-/** Resolves after a signal, which may also arrive while the site is built. */
-async function runUntilStopped(
-  files: UpFiles,
-  plan: UpPlan,
-  flags: UpFlags,
-  defaultSite: () => Promise<string>,
-): Promise<Ending> {
-  const stopping = new AbortController();
-  const { signal } = stopping;
-  // Repeated signals are ignored: npm passes on the Ctrl-C that the terminal has already sent.
-  for (const name of stopSignals) process.on(name, () => stopping.abort(name));
-  files.writeRunning();
-  let site: Site;
-  try {
-    const directory = flags.directory ?? (await abortable(defaultSite(), signal));
-    site = { directory, overlay: await abortable(courseOverlay(directory, flags), signal) };
-  } catch (error) {
-    if (signal.aborted) return { wasReady: false, isByDown: signal.reason === downSignal };
-    throw error;
-  }
-  return runCluster(files, plan, flags, site, stopping);
-}
-
-async function runCluster(
-  files: UpFiles,
-  plan: UpPlan,
-  flags: UpFlags,
-  { directory, overlay }: Site,
-  stopping: AbortController,
-): Promise<Ending> {
-  console.log(describePlan(plan, files, flags));
-  const settings = { ...plan.settings, bundledImages: { ...bundledImagesOf(directory, flags.offline), overlay } };
-  const run = new UpRun(files, { ...plan, settings });
-  const { signal } = stopping;
-  try {
-    const ports = portsFor(plan, flags);
-    const page = { directory, overlay, outside: flags.outside, ...ports };
-    const onHeldWrite = () => console.log(heldWrite);
-    const server = await run.listen(page, onHeldWrite).catch((error) => {
-      throw explainListenError(error, ports.port, plan);
-    });
-    const { endpoint } = server;
-    console.log(`\nThe cluster runs in this page. Keep its tab open:\n  ${endpoint.invitation()}`);
-    warnAboutPort(server, plan);
-    console.log(`\nTo point kubectl and Helm at it, run this in another terminal:\n  ${exportLine(files)}\n`);
-    if (flags.updateKubeconfig) updateKubeconfig(run, server);
-    if (flags.open) void openUnlessShown(server, plan, signal);
-
-    await run.prepareNodes();
-    const warning = await run.waitUntilReady(server, signal, (obstacle) =>
-      console.log(describeObstacle(obstacle, endpoint.invitation())),
+  const onWait = () => console.log(waitingForLock);
+  const running = flags.dryRun ? undefined : await findRunning(files, onWait);
+  const plan = await planUp(files, { ...flags, resolveSettings: (stored) => resolveSettings(stored, flags) });
+  const wanted = wantedBy(flags, plan, files, entry);
+  if (running && isAsWanted(running, plan, wanted)) return attach(files, plan, wanted, running);
+  if (running?.isForeground)
+    throw new Error(
+      `the cluster runs in the foreground, in process ${running.pid}. To change it, press Ctrl-C there first`,
     );
-    if (warning) console.log(warning);
-    const count = plan.nodes.length;
-    console.log(
-      `${pluralize(count, 'node')} ${count === 1 ? 'is' : 'are'} Ready. Leave this command running; Ctrl-C stops it.`,
-    );
-    if (!signal.aborted) await once(signal, 'abort');
-    return { wasReady: true, isByDown: signal.reason === downSignal };
-  } catch (error) {
-    if (signal.aborted) return { wasReady: false, isByDown: signal.reason === downSignal };
-    throw error;
-  } finally {
-    stopping.abort();
-    await run.stop().catch((error) => {
-      throw new Error(`${messageOf(error)}\nThe new nodes could not be removed. Later, run: ${commandLine('down')}`);
-    });
+  console.log(describePlan(plan, wanted, files));
+  if (flags.dryRun) return console.log('This was a dry run: nothing was changed.');
+
+  const { course, directory = await defaultSite(course !== undefined) } = wanted.site;
+  const launch: Launch = { ...wanted, directory };
+  const onSignal = () => console.log('Restarting the control plane. Pods keep running.');
+  if (running) (await stopRunning(files, 'SIGTERM', { onWait, onSignal }))();
+  const started = flags.foreground ? await startHere(files, launch) : startDetached(files, entry, launch);
+  const ready = await followStart(files, started, flags.open);
+  console.log(`\n${describeReady(plan)}\n${describeAccess(ready, files, launch)}`);
+  if (flags.open && !ready.isShown) await showPage(ready);
+}
+
+type Wanted = Omit<Launch, 'directory'>;
+
+/** The stored settings, with the changes on the command line. Throws if a stored folder is gone. */
+function wantedBy(flags: UpFlags, plan: UpPlan, files: UpFiles, entry: URL): Wanted {
+  const { id, socketPath, isNew, settings, previous } = plan;
+  const { port, recover, updateKubeconfig, foreground } = flags;
+  const site: SiteSettings = { offline: false, allow: [], mirrors: [], ...previous?.site, ...flags.site };
+  for (const name of ['course', 'directory'] as const) {
+    const folder = site[name];
+    if (folder !== '' && folder !== undefined && !existsSync(folder))
+      throw new Error(`the folder ${folder} does not exist. Name another with --${name}, or none with --${name}=`);
+    if (!folder) delete site[name];
+  }
+  const keptKubeconfig = updateKubeconfig === false ? undefined : previous?.userKubeconfig;
+  const userFile = updateKubeconfig ? resolve(userKubeconfig(process.env, files.kubeconfig)) : keptKubeconfig;
+  const own = { build: buildOf(entry), isForeground: foreground };
+  return { id, socketPath, isNew, settings, site, userKubeconfig: userFile, port, recover, process: own };
+}
+
+/** The running process has stored the settings that it was started with. */
+function isAsWanted(running: RunningUp, { previous }: UpPlan, wanted: Wanted): boolean {
+  if (running.build !== wanted.process.build || wanted.process.isForeground || !previous) return false;
+  if (wanted.port && wanted.port !== previous.port) return false;
+  const stored = ['socketPath', 'settings', 'site', 'userKubeconfig'] as const;
+  // Through JSON, as the stored values are.
+  const asStored: Wanted = JSON.parse(JSON.stringify(wanted));
+  return stored.every((key) => isDeepStrictEqual(asStored[key], previous[key]));
+}
+
+interface Started {
+  pid: number | undefined;
+  /** Passes on what the process has printed. Exits or rejects if it has ended. */
+  check(): Promise<void>;
+  /** Called when the cluster is Ready. */
+  detach?(): void;
+}
+
+async function startHere(files: UpFiles, launch: Launch): Promise<Started> {
+  const { runUntilStopped } = await import('./up-process.ts');
+  void runUntilStopped(files, launch);
+  return { pid: process.pid, check: async () => {} };
+}
+
+function startDetached(files: UpFiles, entry: URL, launch: Launch): Started {
+  let { child, offset } = spawnBackground(files, entry, launch);
+  let hasEnded = false;
+  void once(child, 'exit').finally(() => {
+    hasEnded = true;
+  });
+  const signals = ['SIGINT', 'SIGTERM'] as const;
+  const cancel = () => child.kill('SIGTERM');
+  for (const signal of signals) process.on(signal, cancel);
+  return {
+    pid: child.pid,
+    async check() {
+      const isLast = hasEnded;
+      const log = createReadStream(files.log, { start: offset });
+      const output = await text(log);
+      offset += log.bytesRead;
+      if (output) (child.exitCode === 1 ? process.stderr : process.stdout).write(output);
+      if (!isLast) return;
+      if (child.signalCode) throw new Error(`the cluster's process was ended by ${child.signalCode}`);
+      process.exit(child.exitCode || 1);
+    },
+    detach() {
+      for (const signal of signals) process.off(signal, cancel);
+      child.unref();
+    },
+  };
+}
+
+/** Resolves when the cluster is Ready. `mayOpen`: whether a browser is opened if the start needs one. */
+async function followStart(files: UpFiles, started: Started, mayOpen: boolean): Promise<RunningUp> {
+  let hasAskedForBrowser = false;
+  for (;;) {
+    const running = files.readRunning();
+    const own = running?.pid === started.pid ? running : undefined;
+    await started.check();
+    if (own?.phase === 'ready') {
+      started.detach?.();
+      return own;
+    }
+    if (own?.phase === 'migrating' && !hasAskedForBrowser) {
+      hasAskedForBrowser = true;
+      console.log(`\n${describeMigration(own)}\n`);
+      if (mayOpen) await showPage(own);
+    }
+    await sleep(pollMs);
   }
 }
 
-/** Browsers store a cluster's objects per port, so only a cluster without any may move to another by itself. */
-function portsFor({ previous }: UpPlan, flags: UpFlags): { port: number; others: number } {
-  if (flags.port !== undefined) return { port: flags.port, others: 0 };
-  return previous?.sandbox ? { port: previous.port, others: 0 } : { port: defaultPort, others: otherPorts };
+/** Describes a cluster that is already running. Rejects if its nodes do not become Ready. */
+async function attach(files: UpFiles, plan: UpPlan, wanted: Wanted, { pid }: RunningUp): Promise<void> {
+  console.log([`The cluster is already running, in process ${pid}.`, ...describeStored(wanted)].join('\n'));
+  const check = async () => {
+    if (!attempt(() => process.kill(pid, 0))) throw new Error(`that process has ended. See ${files.log}`);
+  };
+  const running = await followStart(files, { pid, check }, false);
+  console.log(describeAccess(running, files, wanted));
+  const docker = new DockerClient(plan.socketPath);
+  const wait = { api: apiOf(running.context!), docker, nodeNames: plan.nodeNames, clock: realClock };
+  const obstacles = await waitForNodes({ ...wait, signal: new AbortController().signal }, recoveryMs);
+  if (obstacles.length === 0) return console.log(`\n${describeReady(plan)}`);
+  const remedy = `Look for an injected fault or a pause in the page, or restart with ${commandLine('down')} and ${commandLine('up')}.`;
+  throw new Error([...obstacles.map(describeObstacle), remedy].join('\n'));
 }
 
-function explainListenError(error: NodeJS.ErrnoException, port: number, { previous }: UpPlan): Error {
-  if (error.syscall !== 'listen') return error;
-  if (error.code !== 'EADDRINUSE' || !previous?.sandbox || previous.port !== port)
-    return listenError(error, loopback, port);
-  return new Error(
-    `port ${port} is in use, and the browser stores this cluster's objects under that port. ` +
-      'Stop the program that has it, which may be another drydock. With another --port, the cluster starts empty',
-  );
-}
-
-function warnAboutPort({ port }: UpServer, { previous }: UpPlan): void {
-  if (previous?.sandbox && previous.port !== port)
-    console.log(
-      `Warning: the browser stores this cluster's objects under port ${previous.port}. To get them, run this command without --port.`,
-    );
-}
-
-/** The cluster is usable without the context, so a failure is only a warning. */
-function updateKubeconfig(run: UpRun, server: UpServer): void {
-  try {
-    console.log(
-      `Or use the context in ${run.addToUserKubeconfig(server)}:\n  kubectl config use-context ${contextName}\n`,
-    );
-  } catch (error) {
-    console.log(`Warning: the context could not be added to your kubeconfig: ${messageOf(error)}\n`);
-  }
-}
-
-/** A second tab would only follow the one that the last run has left open. */
-async function openUnlessShown({ endpoint }: UpServer, { previous }: UpPlan, signal: AbortSignal): Promise<void> {
-  if (previous?.sandbox) await sleep(reconnectMs);
-  if (!endpoint.proxy.isAttached && !signal.aborted) await showPage(endpoint.invitation());
-}
+const showPage = async ({ link = '' }: RunningUp) => (await import('./page.ts')).showPage(link);

@@ -111,14 +111,18 @@ async function check(request: EngineRequest, socketPath: string): Promise<Checke
   };
   const leftovers = [...(await ownersOfNodes(client))].filter(isLeftover).map(([name]) => name);
   const affected = [...new Set([...nodeNames, ...leftovers])];
-  const podSubnet = docker.nodes
-    ? config.networking.podSubnet
-    : [nodeAddresses(docker.sockets.indexOf(socketPath)).podCidr];
+  const podSubnet = docker.nodes ? subnetsOf(config) : [nodeAddresses(docker.sockets.indexOf(socketPath)).podCidr];
   const wanted = { nodeNames: affected, cluster, podSubnet };
   // Plain --docker has always started on any network, and its sockets may lead to other computers.
   const { description, warnings } = await checkEngine(socketPath, wanted, { ignoreHostNetworks: !docker.nodes });
   await Promise.all(affected.map((nodeName) => new DockerHost(client, clock, { nodeName, cluster }).claim()));
   return { socketPath, description, warnings, nodeNames, leftovers: leftovers.sort() };
+}
+
+/** The nodes' pod CIDRs if they are fixed, and otherwise the range from which they will be assigned. */
+function subnetsOf(config: ClusterConfig): string | string[] {
+  const fixed = allNodes(config).flatMap(({ podCidr }) => podCidr ?? []);
+  return fixed.length > 0 ? fixed : config.networking.podSubnet;
 }
 
 const nodeNamesOn = ({ docker, config }: EngineRequest, socketPath: string): string[] =>

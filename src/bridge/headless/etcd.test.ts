@@ -12,9 +12,10 @@ import type { EtcdClient } from '../../etcd/client/types.ts';
 import { poll } from '../../lib/testing/poll.ts';
 import { checkMemberCount, RaftStore } from './etcd.ts';
 import { headlessConfig } from './plan.ts';
+import { tuningFor } from './tuning.ts';
 
 async function localEtcd(count: number, quotaBytes?: number) {
-  const store = new RaftStore({ durable: false, quotaBytes });
+  const store = new RaftStore({ durable: false, member: { ...tuningFor({ hollowNodes: 0 }).etcd, quotaBytes } });
   let client!: EtcdClient;
   const keepClient = apiServerProcess(async (_, { etcd }) => {
     client = etcd;

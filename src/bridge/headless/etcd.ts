@@ -7,7 +7,7 @@ import type { InProcessCluster } from '../../cluster/in-process/in-process-clust
 import type { OpenDisk } from '../../cluster/in-process/thread-host.ts';
 import { etcdProcess } from '../../cluster/processes/etcd.ts';
 import type { ConnectEtcd, StartProcess } from '../../cluster/processes/process.ts';
-import { type RunningEtcdMember, startEtcdMember } from '../../etcd/index.ts';
+import { type EtcdMemberConfig, type RunningEtcdMember, startEtcdMember } from '../../etcd/index.ts';
 import { type MemberHooks, type RecoveryOptions, startMembers } from './etcd-startup.ts';
 
 const memberDirectory = /^etcd-(?<number>\d+)$/;
@@ -29,7 +29,8 @@ export function checkMemberCount(directory: string, count: number): void {
 interface RaftStoreOptions extends RecoveryOptions {
   /** Whether the disks store what is written. */
   durable: boolean;
-  quotaBytes?: number | undefined;
+  /** Overrides the settings that a page's members have. */
+  member: Partial<EtcdMemberConfig>;
 }
 
 export class RaftStore implements Store<StartProcess> {
@@ -42,16 +43,10 @@ export class RaftStore implements Store<StartProcess> {
   }
 
   readonly member = etcdProcess(async (env, config) => {
-    const { durable, quotaBytes } = this.#options;
     const member = await startEtcdMember(env, {
       ...config,
-      // Members in one thread are slow or fast together, so the election timeout can be short.
-      tick: 20,
-      heartbeatTicks: 1,
-      foldsHistory: false,
-      compressesDisk: false,
-      quotaBytes,
-      ...(!durable && { snapshotBytes: Number.POSITIVE_INFINITY }),
+      ...this.#options.member,
+      ...(!this.#options.durable && { snapshotBytes: Number.POSITIVE_INFINITY }),
       ...this.#hooks.get(env.name),
       onDiskFull: (message) => {
         config.onDiskFull?.(message);

@@ -1,4 +1,5 @@
-// The cluster of `drydock serve` and of the library in real time: an in-process cluster with files, an HTTPS gateway and Docker nodes.
+// The cluster of `drydock serve`, of `drydock up` and of the library in real time: an in-process cluster with files, an
+// HTTPS gateway and Docker nodes.
 //
 // Invariants: a kubeconfig stays valid across runs on the same data directory; a data directory is used by one cluster
 // at a time.
@@ -13,6 +14,7 @@ import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { controllerManagerProcess } from '../../cluster/processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../../cluster/processes/kube-scheduler.ts';
 import { hollowMachine, nodeProcess } from '../../cluster/processes/node.ts';
+import type { StartProcess } from '../../cluster/processes/process.ts';
 import type { Authority } from '../../controllers/certificates/authority.ts';
 import { openFileDisk } from '../../env/node/file-disk.ts';
 import { nullDisk } from '../../env/null-disk.ts';
@@ -29,7 +31,7 @@ import { kubeconfig } from './kubeconfig.ts';
 import type { ServeOptions } from './options.ts';
 import { generatePki, openPkiFile, type Pki } from './pki-file.ts';
 import { headlessConfig, headlessPlan } from './plan.ts';
-import { servedApiServer } from './served-apiserver.ts';
+import { issueServingCertificate, servedApiServer } from './served-apiserver.ts';
 import { tuningFor } from './tuning.ts';
 
 export interface Headless extends Omit<InProcessCluster, 'addNode' | 'removeNode'> {
@@ -53,30 +55,31 @@ export async function startHeadless(
   options: ServeOptions,
   print: (line: string) => void = () => {},
 ): Promise<Headless> {
-  const { dataDir, docker, hollowNodes, recover, schedulerConfigFile } = options;
+  const { dataDir, docker, hollowNodes, recover, schedulerConfigFile, viewed } = options;
   const configuration =
     schedulerConfigFile === undefined
       ? undefined
       : (await import('./config-files.ts')).readSchedulerFile(schedulerConfigFile);
   const config = headlessConfig(options);
-  const { leaderElect: mayElect, manager, quotaBytes } = tuningFor(hollowNodes);
+  const { leaderElect: mayElect, manager, etcd } = tuningFor(options);
   const { leaderElect = mayElect, enabledControllers } = options;
   const durable = dataDir !== undefined;
   const members = config.controlPlane.etcd;
-  const raft = members > 1 || (members > 0 && durable) ? new RaftStore({ durable, quotaBytes, recover }) : undefined;
+  const raft = members > 1 || (members > 0 && durable) ? new RaftStore({ durable, member: etcd, recover }) : undefined;
   // Sockets time out in real time, even while the cluster is paused.
   const clock = new ScaledClock();
   // Each is set before the first process that needs it starts.
   let pki: Pki;
   let site: NodeSite;
   const api = servedApiServer(options, () => pki, clock);
+  const elected = (start: StartProcess) => (viewed ? keepingLease(start, viewed.clusterId) : start);
   const cluster = assembleCluster({
     config,
-    host: nodeHost({ openDisk: disksIn(dataDir), tracing: options.trace ?? false }),
-    store: raft ?? (members > 0 ? new MemoryStore({ quotaBytes }) : {}),
+    host: nodeHost({ openDisk: disksIn(dataDir), tracing: options.trace ?? false, clock: viewed?.clock }),
+    store: raft ?? (members > 0 ? new MemoryStore({ quotaBytes: etcd.quotaBytes }) : {}),
     components: {
       'kube-apiserver': api.process,
-      'kube-controller-manager': (...args) =>
+      'kube-controller-manager': elected((...args) =>
         controllerManagerProcess({
           leaderElect,
           ...manager,
@@ -84,11 +87,14 @@ export async function startHeadless(
           rootCa: pki.authority.certificate,
           certificateSigner: pki.authority.signer,
         })(...args),
-      'kube-scheduler': schedulerProcess({
-        leaderElect,
-        configuration,
-        placement: docker && hollowNodes > 0 ? addonPlacement : undefined,
-      }),
+      ),
+      'kube-scheduler': elected(
+        schedulerProcess({
+          leaderElect,
+          configuration,
+          placement: docker && hollowNodes > 0 ? addonPlacement : undefined,
+        }),
+      ),
     },
     nodes: headlessNode(options, () => site),
     seed: options.seed,
@@ -113,7 +119,8 @@ export async function startHeadless(
   };
   try {
     // A new cluster owns nothing on the engines, so they can be checked before its data directory is created.
-    if (dataDir === undefined || !existsSync(pkiFileIn(dataDir))) engines = await reserveEngines('');
+    const isNew = dataDir === undefined || !existsSync(pkiFileIn(dataDir));
+    if (viewed || isNew) engines = await reserveEngines(viewed?.clusterId ?? '');
     if (durable) {
       mkdirSync(dataDir, { recursive: true, mode: 0o700 });
       lock = await lockDirectory(dataDir);
@@ -128,10 +135,13 @@ export async function startHeadless(
       : generatePki(wallNow()));
     const { authority, adminToken } = pki;
     const caBundle = authority.certificate;
-    const id = durable ? clusterIdOf(caBundle) : '';
+    const id = viewed?.clusterId ?? (durable ? clusterIdOf(caBundle) : '');
     engines ??= await reserveEngines(id);
+    const tls = await issueServingCertificate(pki, options.bindAddress);
+    // With it, the page's terminal can use client certificates, and cluster-info is published.
+    if (viewed) cluster.plan.pki = { authority: { certificate: caBundle, key: authority.key }, apiServer: tls };
     await cluster.launch('kube-apiserver');
-    const { port, handle, disconnect, close } = await api.listen(cluster);
+    const { port, handle, disconnect, close } = await api.listen(cluster, tls);
     closeGateway = close;
     const { host } = servingNames(options.bindAddress);
     const url = `https://${host}:${port}`;
@@ -155,6 +165,16 @@ export async function startHeadless(
   }
 }
 
+/** A process first starts with the identity that it had in the last run, so that it need not wait for its own Lease. */
+function keepingLease(start: StartProcess, electionId: string): StartProcess {
+  const started = new Set<string>();
+  return (env, plan, ...rest) => {
+    const isRestart = started.has(env.name);
+    started.add(env.name);
+    return start(env, isRestart ? plan : { ...plan, electionId }, ...rest);
+  };
+}
+
 const disksIn = (dataDir: string | undefined) => (name: string) =>
   dataDir === undefined ? nullDisk() : openFileDisk(join(dataDir, name));
 
@@ -173,15 +193,18 @@ interface NodeSite {
   engines: ReservedEngines | undefined;
 }
 
-function headlessNode({ docker, hollowNodes }: ServeOptions, siteOf: () => NodeSite) {
-  const { kubelet } = tuningFor(hollowNodes);
+function headlessNode(options: ServeOptions, siteOf: () => NodeSite) {
+  const { docker } = options;
+  const { kubelet } = tuningFor(options);
   return nodeProcess(async (env, plan, node, _, host) => {
     const { cluster, gateway, engines } = siteOf();
     // Hollow nodes need no packet rules, and there may be thousands: a kube-proxy on each would only add load.
-    if (!docker || !engines || !node.engine) return { ...hollowMachine(env, plan, node), kubelet, proxy: false };
+    if (!docker || !engines || node.runtime !== 'docker')
+      return { ...hollowMachine(env, plan, node), kubelet, proxy: false };
+    const socketPath = node.engine || docker.sockets[0]!;
     return (await import('../docker/docker-node.ts')).openLocalDockerMachine(env, plan, node, host, {
-      socketPath: node.engine,
-      podCidr: docker.nodes ? undefined : nodeAddresses(docker.sockets.indexOf(node.engine)).podCidr,
+      socketPath,
+      podCidr: docker.nodes ? undefined : nodeAddresses(docker.sockets.indexOf(socketPath)).podCidr,
       settings: docker.settings,
       log: engines.log(node.name),
       gateway,

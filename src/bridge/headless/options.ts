@@ -1,7 +1,8 @@
 // The options of a headless cluster, and the token file that they name.
 
 import type { TokenAuthenticator } from '../../apiserver/auth/authenticator.ts';
-import type { NodeConfig } from '../../cluster/config/config.ts';
+import type { AdjustableClockOptions } from '../../cluster/cluster-clock.ts';
+import type { ClusterConfig, NodeConfig } from '../../cluster/config/config.ts';
 import type { DockerSettings } from '../../cri/docker/settings.ts';
 import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
 
@@ -44,6 +45,18 @@ export interface ServeOptions {
   trace?: boolean;
   /** The add-ons to enable, or `true` for the page's default ones. None by default. */
   addons?: boolean | string[];
+  viewed?: ViewedOptions;
+}
+
+/** For a long-lived cluster that pages attach to. It is tuned like a page's own, and keeps history for rewinding. */
+export interface ViewedOptions {
+  /** Replaces the configuration that the other options imply. */
+  config: ClusterConfig;
+  /** Labels its resources on the engine. */
+  clusterId: string;
+  clock: Pick<AdjustableClockOptions, 'offset' | 'remember'>;
+  /** Called for each request that arrives at the socket. */
+  onRequest(request: Request): void;
 }
 
 export interface DockerOptions {

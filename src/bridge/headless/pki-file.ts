@@ -43,8 +43,12 @@ export async function openPkiFile(
     }
   } else if (expected) warn(`${file} is missing. Generating ${consequence}.`);
   const { authority, adminToken } = await generatePki(now);
-  writePrivateFile(file, sealJson({ certificate: authority.certificate, key: authority.key, adminToken }));
+  writePkiFile(file, authority, adminToken);
   return { authority, adminToken };
+}
+
+export function writePkiFile(file: string, { certificate, key }: KeyPairPem, adminToken: string): void {
+  writePrivateFile(file, sealJson({ certificate, key, adminToken }));
 }
 
 /** Throws if the file's text is damaged. */

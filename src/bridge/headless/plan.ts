@@ -9,6 +9,7 @@ import { podCidrRange } from './pod-cidr.ts';
 
 export function headlessConfig(options: ServeOptions): ClusterConfig {
   const { controllers, etcdServers, dataDir, hollowUnknownPrograms: unknownPrograms, addons = false } = options;
+  if (options.viewed) return options.viewed.config;
   const workers = controllers ? workersOf(options) : [];
   const localMembers = options.etcdMembers ?? (dataDir === undefined ? 1 : 3);
   // The NetworkPolicy agent of a Docker node gets its permissions from an add-on.

@@ -8,6 +8,7 @@ import { type ApiServer, startApiServer } from '../../apiserver/index.ts';
 import { adminUser } from '../../cluster/config/plan.ts';
 import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
+import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -27,12 +28,11 @@ const defaultCompactionIntervalMs = 300_000;
 /** Start `process` first, and then call `listen`. */
 export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: Clock) {
   const frontKey = randomBytes(16).toString('hex');
-  const { etcdServers: endpoints } = options;
+  const { etcdServers: endpoints, viewed, compactionInterval = defaultCompactionIntervalMs } = options;
   let server: ApiServer | undefined;
   let disconnect = () => {};
 
-  // Nothing rewinds a headless cluster, so etcd is compacted periodically, as upstream does.
-  const start: typeof startApiServer = async (env, { history: _, ...config }) => {
+  const start: typeof startApiServer = async (env, { history, ...config }) => {
     const { authority, adminToken } = pkiOf();
     const { admissionConfigFile: file } = options;
     const admission = file && (await import('./config-files.ts')).readAdmissionFile(file);
@@ -48,7 +48,8 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
       frontKey,
       authorizationMode: options.authorizationMode,
       ...(admission && { admission }),
-      compactionInterval: options.compactionInterval ?? defaultCompactionIntervalMs,
+      // Unless a page can rewind it, etcd is compacted periodically, as upstream does.
+      ...(viewed && history ? { history } : { compactionInterval }),
       fetch: fetchWithCa,
       secure: secureConnection,
       pace: createPacer(clock),
@@ -64,15 +65,15 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
     return { ...started, stop };
   };
 
-  async function listen(cluster: InProcessCluster) {
+  async function listen(cluster: InProcessCluster, tls: KeyPairPem) {
     const { authority } = pkiOf();
     // The direct call is faster, but injected faults apply only on the network.
-    const handle: Handler = (request) =>
-      server && !cluster.faults.troubles.has(apiServerName) ? server.handle(request) : overNetwork(cluster, request);
+    const handle: Handler = (request) => {
+      viewed?.onRequest(request);
+      const isDirect = server && !cluster.faults.troubles.has(apiServerName);
+      return isDirect ? server!.handle(request) : overNetwork(cluster, request);
+    };
     const { bindAddress: host, port } = options;
-    const { names, addresses } = servingNames(host);
-    // Pods on Docker nodes also reach it at the address of its endpoint, as Prometheus does.
-    const tls = await authority.issueServer(names, [...addresses, defaults.advertiseAddress]);
     const clientAuth = { ca: authority.certificate, frontKey };
     const gateway = await openHttpsGateway({ host, port, ...tls, clientAuth, clock, handler: handle });
     disconnect = gateway.disconnect;
@@ -80,6 +81,12 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
   }
 
   return { process: apiServerProcess(start, endpoints.length > 0 ? { endpoints, fetch } : undefined), listen };
+}
+
+export function issueServingCertificate({ authority }: Pki, bindAddress: string): Promise<KeyPairPem> {
+  const { names, addresses } = servingNames(bindAddress);
+  // Pods on Docker nodes also reach it at the address of its endpoint, as Prometheus does.
+  return authority.issueServer(names, [...addresses, defaults.advertiseAddress]);
 }
 
 async function overNetwork({ host }: InProcessCluster, request: Request): Promise<Response> {

@@ -23,7 +23,8 @@ export async function startInVirtualTime(
   startTime: number | undefined,
 ): Promise<TimeMode> {
   const { seed = 1, leaderElect, enabledControllers = ['*'], authenticate } = options;
-  const { manager, kubelet, quotaBytes } = tuningFor(options.hollowNodes);
+  const { manager, kubelet, etcd } = tuningFor(options);
+  const { quotaBytes } = etcd;
   const config = headlessConfig(options);
   const cluster = assembleCluster({
     config,

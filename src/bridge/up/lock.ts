@@ -1,22 +1,33 @@
 // Keeps two runs of `drydock up` or `drydock down` from working at once.
+//
+// It is a file lock, which the system releases however the process ends. SQLite is Node's only way to take one. A socket
+// in the temporary folder would not do: during a cluster's life that folder may be cleaned, and shells may differ in it.
 
-import { rmSync } from 'node:fs';
-import { type Lock, tryLock } from '../files/directory-lock.ts';
+import { mkdirSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import type { UpFiles } from './state.ts';
 
-/** What `drydock down` sends to the `drydock up` that has the lock. */
+/** What `drydock down` sends to the process that has the lock. */
 export const downSignal = 'SIGUSR2';
 
-/** Undefined if another process has the lock. */
-export async function lockUpFiles(files: UpFiles): Promise<Lock | undefined> {
-  const lock = await tryLock(files.directory);
-  if (!lock) return undefined;
+const sqliteBusy = 5;
+
+/** Returns a function that releases the lock, or undefined if another process has it. */
+export function lockUpFiles(files: UpFiles): (() => void) | undefined {
+  mkdirSync(dirname(files.lock), { recursive: true, mode: 0o700 });
+  const database = new DatabaseSync(files.lock);
+  try {
+    database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
+  } catch (error) {
+    database.close();
+    if ((error as { errcode?: number }).errcode === sqliteBusy) return undefined;
+    throw error;
+  }
   // A crashed run leaves the ID of a process that may now be another program.
   rmSync(files.running, { force: true });
-  return {
-    async release() {
-      rmSync(files.running, { force: true });
-      await lock.release();
-    },
+  return () => {
+    rmSync(files.running, { force: true });
+    database.close();
   };
 }

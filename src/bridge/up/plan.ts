@@ -1,25 +1,20 @@
 // Decides what `drydock up` will do, and checks that it can. It changes nothing.
 
-import { createServer } from 'node:net';
+import { existsSync } from 'node:fs';
 import { workerNodes } from '../../cluster/config/config.ts';
 import { dockerClusterConfig, maxDockerNodes } from '../../cluster/config/docker-cluster.ts';
 import { DockerClient } from '../../cri/docker/client/client.ts';
-import { filtersFor } from '../../cri/docker/client/labels.ts';
-import { DockerHost } from '../../cri/docker/host/host.ts';
-import type { DockerSettings } from '../../cri/docker/settings.ts';
-import type { NodeNetworkConfig } from '../../cri/node-os.ts';
-import { realClock } from '../../env/scaled-clock.ts';
 import { checkEngine } from '../docker/engine/check.ts';
 import { findEngine } from '../docker/engine/find.ts';
-import { loopback } from '../site/tab-proxy.ts';
 import { commandLine } from './command-line.ts';
 import { takeInventory } from './inventory.ts';
+import { checkPublishedPorts } from './ports.ts';
+import { type ClusterSettings, defaultSettings } from './settings/settings.ts';
 import { type ClusterState, clusterLabelOf, type UpFiles } from './state.ts';
 
 export interface UpRequest {
-  /** Default: as many as the cluster has. */
-  nodes?: number | undefined;
-  settings: DockerSettings;
+  /** Applies the command line to the stored settings. */
+  resolveSettings(stored: ClusterSettings): Promise<ClusterSettings>;
   /** Default: the engine that the Docker CLI would use. */
   socketPath?: string | undefined;
 }
@@ -33,10 +28,10 @@ export interface UpPlan {
   /** Describes the engine. */
   engine: string;
   warnings: string[];
-  settings: DockerSettings;
-  nodes: NodeNetworkConfig[];
-  /** Those of `nodes` that the engine does not have yet. */
-  missing: NodeNetworkConfig[];
+  settings: ClusterSettings;
+  nodeNames: string[];
+  /** The nodes that the engine does not have yet. */
+  missing: { name: string; podCidr: string }[];
   /** The names of an earlier run's nodes that are no longer wanted. */
   surplus: string[];
 }
@@ -45,7 +40,7 @@ const defaultNodes = 2;
 
 /** Rejects with the reason and a remedy if the cluster cannot run. */
 export async function planUp(files: UpFiles, request: UpRequest): Promise<UpPlan> {
-  const { socketPath = findEngine(), settings } = request;
+  const { socketPath = findEngine() } = request;
   const previous = files.readCluster();
   const docker = new DockerClient(socketPath);
   const found = await takeInventory(docker, [previous?.id ?? files.owner]);
@@ -54,76 +49,33 @@ export async function planUp(files: UpFiles, request: UpRequest): Promise<UpPlan
       `the cluster was created on the engine at unix://${previous.socketPath}, not on unix://${socketPath}. ` +
         `Resume it with --docker=unix://${previous.socketPath}, or delete it with: ${commandLine('down --volumes')}`,
     );
-  const nodes = networksOf(request.nodes ?? currentCount(previous, found.nodes));
-  const nodeNames = nodes.map(({ nodeName }) => nodeName);
+  const settings = await request.resolveSettings(previous?.settings ?? defaultSettings(countOf(found.nodes)));
+  const nodes = nodesOf(settings.nodes.length);
+  const nodeNames = nodes.map(({ name }) => name);
   const existingId = previous?.id ?? found.clusters[0];
   const id = existingId ?? files.newClusterId();
-  const podSubnet = nodes.map(({ podCidr }) => podCidr);
-  const cluster = clusterLabelOf(id);
-  const { description, warnings } = await checkEngine(socketPath, { nodeNames, cluster, podSubnet });
-  await checkPublishedPorts(docker, settings, found.nodes);
-  const missing = nodes.filter(({ nodeName }) => !found.nodes.includes(nodeName));
-  // What is left of an ephemeral cluster's node is replaced, so no other Drydock may be running it.
-  await Promise.all(missing.map(({ nodeName }) => new DockerHost(docker, realClock, { nodeName }).claim()));
+  const wanted = { nodeNames, cluster: clusterLabelOf(id), podSubnet: nodes.map(({ podCidr }) => podCidr) };
+  const { description, warnings } = await checkEngine(socketPath, wanted);
+  await checkPublishedPorts(docker, settings.docker, found.nodes);
   return {
     id,
     previous,
-    isNew: existingId === undefined,
+    isNew: existingId === undefined && !existsSync(files.data),
     socketPath,
     engine: description,
     warnings,
     settings,
-    nodes,
-    missing,
+    nodeNames,
+    missing: nodes.filter(({ name }) => !found.nodes.includes(name)),
     surplus: found.nodes.filter((name) => !nodeNames.includes(name)),
   };
 }
 
-/** The stored number of nodes, raised to include every node on the engine. */
-function currentCount(previous: ClusterState | undefined, nodesOnEngine: readonly string[]): number {
-  const isInCluster = ({ nodeName }: NodeNetworkConfig, index: number) =>
-    index + 1 === previous?.nodes || nodesOnEngine.includes(nodeName);
-  const last = networksOf(maxDockerNodes).findLastIndex(isInCluster);
+/** The number of nodes that includes every node on the engine. */
+function countOf(nodesOnEngine: readonly string[]): number {
+  const last = nodesOf(maxDockerNodes).findLastIndex(({ name }) => nodesOnEngine.includes(name));
   return last === -1 ? defaultNodes : last + 1;
 }
 
-function networksOf(count: number): NodeNetworkConfig[] {
-  const config = dockerClusterConfig(count);
-  const clusterCidr = config.networking.podSubnet;
-  return workerNodes(config).map(({ name, ip, podCidr = '' }) => ({
-    nodeName: name,
-    nodeIp: ip,
-    podCidr,
-    clusterCidr,
-    routes: [],
-  }));
-}
-
-/** Rejects if a local port of --publish is in use, except by the cluster's own nodes. */
-async function checkPublishedPorts(docker: DockerClient, { publish = {} }: DockerSettings, ownNodes: string[]) {
-  for (const [clusterPort, localPort] of Object.entries(publish)) {
-    if (!(await isInUse(localPort)) || (await isPublishedBy(docker, ownNodes, localPort))) continue;
-    throw new Error(
-      `port ${localPort} of --publish=${localPort}:${clusterPort} is in use: stop the program that has it, or choose another`,
-    );
-  }
-}
-
-function isInUse(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE'));
-    server.listen(port, loopback, () => server.close(() => resolve(false)));
-  });
-}
-
-async function isPublishedBy(docker: DockerClient, nodeNames: string[], port: number): Promise<boolean> {
-  for (const nodeName of nodeNames) {
-    const query = { filters: filtersFor(nodeName) };
-    const containers = await docker.json<{ Ports: { PublicPort?: number }[] | null }[]>('GET', '/containers/json', {
-      query,
-    });
-    if (containers.some(({ Ports }) => Ports?.some(({ PublicPort }) => PublicPort === port))) return true;
-  }
-  return false;
-}
+const nodesOf = (count: number) =>
+  workerNodes(dockerClusterConfig(count)).map(({ name, podCidr = '' }) => ({ name, podCidr }));

@@ -1,126 +1,252 @@
-// One run of `drydock up`: its servers, its files, and the nodes that it adds to the engine.
+// One run of the cluster of `drydock up`: the page's server, the control plane and the kubelets, all in this process.
 //
-// Invariant: a run that ends before it reports Ready nodes removes the nodes and files that it has created.
+// Invariants: a new cluster that does not become Ready leaves nothing on the engine or on disk; while a cluster's objects
+// are still in a browser, nothing on the engine is touched.
 
-import { existsSync, rmSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { rmSync } from 'node:fs';
+import { type ClusterConfig, workerNodes } from '../../cluster/config/config.ts';
+import type { StoredDockerCluster } from '../../cluster/storage/legacy/docker-cluster.ts';
 import { DockerClient } from '../../cri/docker/client/client.ts';
-import { removeNodeResources } from '../../cri/docker/host/node-resources.ts';
-import { removeOwnImages } from '../../cri/docker/runtime/own-images.ts';
+import type { DockerSettings } from '../../cri/docker/settings.ts';
+import { every } from '../../env/clock.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
-import { attempt } from '../../lib/errors.ts';
-import { runExitTasks } from '../docker/before-exit.ts';
-import { waitForDefaultObjects } from '../docker/default-objects.ts';
+import { abortable } from '../../lib/async/abortable.ts';
+import { Serial } from '../../lib/async/serial.ts';
+import { attempt, messageOf } from '../../lib/errors.ts';
+import { textResponse } from '../../lib/http/http-link.ts';
 import { openDockerLog } from '../docker/docker-log.ts';
 import { writePrivateFile } from '../files/private-file.ts';
-import { addContext, hasContext, removeContext, userKubeconfig } from '../site/user-kubeconfig.ts';
-import type { UpPlan } from './plan.ts';
-import { prepareNodes } from './prepare-nodes.ts';
-import { type Obstacle, waitForNodes } from './readiness.ts';
-import { openUpServer, type UpServer, type UpServerOptions } from './server.ts';
-import { type ClusterState, contextName, type UpFiles } from './state.ts';
+import { type Headless, startHeadless } from '../headless/headless.ts';
+import { isLoopback } from '../site/hosts.ts';
+import { Keys } from '../site/keys.ts';
+import { routes } from '../site/routes.ts';
+import { openSite, type Site, type SiteOptions } from '../site/site.ts';
+import { loopback } from '../site/tab-proxy.ts';
+import { addContext, type Context, hasContext, removeContext } from '../site/user-kubeconfig.ts';
+import { upConfig } from './config.ts';
+import { UpEndpoint } from './endpoint.ts';
+import { takeInventory } from './inventory.ts';
+import { isPortInUse } from './ports.ts';
+import { type Obstacle, waitUntilReady } from './readiness.ts';
+import { removeFromEngine } from './remove.ts';
+import type { ClusterSettings } from './settings/settings.ts';
+import {
+  type ClusterState,
+  clusterLabelOf,
+  contextName,
+  type RunningUp,
+  type SiteSettings,
+  type UpFiles,
+} from './state.ts';
 
+/** What the command has decided, as JSON. */
+export interface Launch extends Pick<ClusterState, 'id' | 'socketPath' | 'userKubeconfig'> {
+  isNew: boolean;
+  settings: ClusterSettings;
+  site: SiteSettings;
+  /** The built page. */
+  directory: string;
+  /** The page's port, if the user has chosen one. */
+  port?: number | undefined;
+  recover: boolean;
+  process: Pick<RunningUp, 'build' | 'isForeground'>;
+}
+
+/** How often a node is restarted that failed, as when the engine is stopped. */
+const retryIntervalMs = 5000;
+/** A smaller change of the clock's offset is not worth a write. */
+const minOffsetChangeMs = 1000;
+
+/** The caller must hold the lock. Call the methods in order, and `stop` in any case. */
 export class UpRun {
   readonly #files: UpFiles;
-  readonly #plan: UpPlan;
+  readonly #launch: Launch;
+  readonly #print: (line: string) => void;
   readonly #clock = new ScaledClock();
-  readonly #log: ReturnType<typeof openDockerLog>;
-  readonly #docker: DockerClient;
-  /** The files that did not exist before. */
-  readonly #newFiles: string[];
+  readonly #config: ClusterConfig;
+  readonly #previous: ClusterState | undefined;
   #state: ClusterState;
-  #server: UpServer | undefined;
+  #running: RunningUp;
+  #page: { site: Site; endpoint: UpEndpoint; keys: Keys } | undefined;
+  #cluster: Headless | undefined;
   #hasTouchedEngine = false;
-  #addedContextTo: string | undefined;
-  #allowKubelets = () => {};
-  #isReady = false;
+  #offerCluster = (_: Headless) => {};
+  #migrated: Promise<void> | undefined;
 
-  /** Throws if the audit log cannot be written. */
-  constructor(files: UpFiles, plan: UpPlan) {
+  constructor(files: UpFiles, launch: Launch, print: (line: string) => void) {
+    const { id, socketPath, settings, site, userKubeconfig } = launch;
     this.#files = files;
-    this.#plan = plan;
-    this.#log = openDockerLog(files.dockerLog, this.#clock);
-    this.#docker = new DockerClient(plan.socketPath, this.#log('up'));
-    this.#newFiles = [files.cluster, files.keys, files.kubeconfig].filter((file) => !existsSync(file));
-    this.#state = { port: 0, ...plan.previous, id: plan.id, socketPath: plan.socketPath, nodes: plan.nodes.length };
+    this.#launch = launch;
+    this.#print = print;
+    this.#previous = files.readCluster();
+    this.#state = { port: 0, ...this.#previous, id, socketPath, settings, site, userKubeconfig };
+    this.#config = upConfig(this.#state.sandbox ?? clusterLabelOf(id), settings);
+    this.#running = { ...launch.process, pid: process.pid, phase: 'starting' };
+    this.#publish({});
   }
 
-  /** Starts the servers and writes the kubeconfig. Rejects as openSite does, or if a file cannot be written. */
-  async listen(page: UpServerOptions['page'], onHeldWrite: () => void): Promise<UpServer> {
-    const files = this.#files;
-    const { id, nodes, socketPath, settings } = this.#plan;
-    const server = await openUpServer({
-      page,
-      keysFile: files.keys,
-      clock: this.#clock,
-      cluster: { id, nodes: nodes.length, sandbox: this.#state.sandbox },
-      docker: { sockets: [socketPath], settings, log: this.#log },
-      nodesPrepared: new Promise((allow) => {
-        this.#allowKubelets = allow;
-      }),
-      onSandbox: (sandbox) => this.#save({ sandbox, port: server.port }),
-      onInvitation: () => files.writeRunning(server.endpoint.invitation()),
-      onHeldWrite,
+  /** Serves the page, and resolves with its port. Rejects as openSite does, or if a file cannot be written. */
+  async servePage(options: Pick<SiteOptions, 'overlay' | 'port' | 'others' | 'outside'>): Promise<number> {
+    const clock = this.#clock;
+    const keys = await Keys.open(this.#files.keys, clock.now());
+    const site = await openSite({
+      ...options,
+      directory: this.#launch.directory,
+      host: loopback,
+      routes: [async (request) => this.#page?.endpoint.route(request), ...routes(options.outside)],
+      upgrade: (message, socket, head) => (this.#page ? endpoint.upgrade(message, socket, head) : socket.destroy()),
     });
-    this.#server = server;
-    // The port stays that of the sandbox, in case another one was chosen by mistake.
-    this.#save(this.#state.sandbox ? {} : { port: server.port });
-    files.writeRunning(server.endpoint.invitation());
-    // Keeps what the user has changed in it, such as the namespace.
-    if (!hasContext(files.kubeconfig, contextName)) writePrivateFile(files.kubeconfig, '');
-    addContext(files.kubeconfig, server.context, {});
-    return server;
+    const sandbox = this.#files.awaitedSandbox(this.#state);
+    const endpoint = new UpEndpoint({
+      id: this.#state.id,
+      keys,
+      site: site.url,
+      clock,
+      onInvitation: () => this.#publish({ link: endpoint.invitation() }),
+      cluster: new Promise((resolve) => {
+        this.#offerCluster = resolve;
+      }),
+      ...(sandbox !== undefined && { migration: { sandbox, receive: this.#awaitMigration(keys) } }),
+    });
+    this.#page = { site, endpoint, keys };
+    // Objects in a browser can be read only under their port, in case another one was chosen by mistake.
+    this.#save(sandbox === undefined ? { port: site.port } : {});
+    this.#publish({ link: endpoint.invitation(), phase: sandbox === undefined ? 'starting' : 'migrating' });
+    return site.port;
   }
 
-  /** Adds the context to the user's kubeconfig, and returns that file's path. Throws if it cannot. */
-  addToUserKubeconfig({ context }: UpServer): string {
-    const file = resolve(userKubeconfig(process.env, this.#files.kubeconfig));
-    const hadContext = hasContext(file, contextName);
-    addContext(file, context);
-    if (!hadContext) this.#addedContextTo = file;
-    this.#save({ userKubeconfig: file });
-    return file;
+  /** Returns the handler of the browser's upload. */
+  #awaitMigration({ token }: Keys): (request: Request) => Promise<Response> {
+    let finish = () => {};
+    this.#migrated = new Promise((resolve) => {
+      finish = resolve;
+    });
+    const uploads = new Serial();
+    const receive = async (request: Request) => {
+      const stored: StoredDockerCluster = await request.json();
+      const { importStoredCluster } = await import('./migration.ts');
+      this.#save({ clockOffset: stored.clockOffset });
+      await importStoredCluster(this.#files.data, this.#config, stored, token);
+      this.#print(`Moved the cluster's objects to ${this.#files.data}.`);
+      if (stored.lostKeys.length > 0)
+        this.#print(
+          `Warning: the browser's data was damaged. These lack their last changes: ${stored.lostKeys.join(' ')}`,
+        );
+      finish();
+      return textResponse(200, 'moved');
+    };
+    return (request) => uploads.run(() => receive(request)).catch((error) => textResponse(500, messageOf(error)));
   }
 
-  /** Creates and removes nodes as planned, and then lets the kubelets in. */
-  async prepareNodes(): Promise<void> {
-    this.#hasTouchedEngine = true;
-    await prepareNodes(this.#docker, this.#plan);
-    this.#allowKubelets();
-  }
-
-  /** May resolve with a warning. Rejects only if `signal` aborts. */
-  async waitUntilReady({ endpoint }: UpServer, signal: AbortSignal, onSlow: (obstacle: Obstacle) => void) {
-    const nodeNames = this.#plan.nodes.map(({ nodeName }) => nodeName);
-    const tab = endpoint.proxy;
-    await waitForNodes({ tab, docker: this.#docker, nodeNames, clock: this.#clock, signal, onSlow });
-    const warning = await waitForDefaultObjects(tab, this.#clock, signal);
-    signal.throwIfAborted();
-    this.#isReady = true;
-    return warning;
-  }
-
-  /** Call it once no other method is pending. Rejects if the engine cannot be cleaned up. */
-  async stop(): Promise<void> {
-    await runExitTasks();
-    await this.#server?.close();
-    this.#clock.close();
-    if (this.#isReady) return;
-    const { missing, nodes, surplus } = this.#plan;
-    if (this.#hasTouchedEngine) {
-      for (const { nodeName } of missing) await removeNodeResources(this.#docker, nodeName);
-      if (missing.length === nodes.length && surplus.length === 0) await removeOwnImages(this.#docker);
+  /** Starts the control plane and the kubelets, and writes the kubeconfigs. */
+  async startCluster(docker: DockerSettings, signal: AbortSignal): Promise<void> {
+    const { endpoint, keys } = this.#page!;
+    const { id, socketPath, settings, recover } = this.#launch;
+    if (this.#migrated) {
+      await abortable(this.#migrated, signal);
+      this.#publish({ phase: 'starting' });
     }
-    const userFile = this.#addedContextTo;
-    if (userFile) attempt(() => removeContext(userFile, contextName));
-    // A sandbox that has connected may already hold the user's objects, so the next run must find it again.
-    const disposable = this.#newFiles.filter((file) => !this.#state.sandbox || file === this.#files.kubeconfig);
-    for (const file of disposable) for (const path of [file, `${file}.new`]) rmSync(path, { force: true });
+    this.#hasTouchedEngine = true;
+    const cluster = await startHeadless({
+      // The last run's port keeps copies of the kubeconfig valid.
+      port: (await isPortInUse(keys.port)) ? 0 : keys.port,
+      bindAddress: loopback,
+      kubeconfigOut: undefined,
+      tokenAuthFile: undefined,
+      etcdServers: [],
+      dataDir: this.#files.data,
+      recover,
+      hollowNodes: 0,
+      controllers: true,
+      authorizationMode: 'RBAC',
+      trace: true,
+      docker: { sockets: [socketPath], nodes: settings.nodes.length, settings: docker, log: this.#files.dockerLog },
+      viewed: {
+        config: this.#config,
+        clusterId: clusterLabelOf(id),
+        clock: { offset: Math.max(0, this.#state.clockOffset ?? 0), remember: (offset) => this.#saveOffset(offset) },
+        onRequest(request) {
+          // Pods use the address of the Service or of its endpoint.
+          if (isLoopback(request.headers.get('host') ?? undefined)) endpoint.noteRequest(request);
+        },
+      },
+    });
+    this.#cluster = cluster;
+    every(this.#clock, retryIntervalMs, () => {
+      for (const nodeName of this.#nodeNames) cluster.table.retry(nodeName);
+    });
+    keys.port = cluster.port;
+    const context = { name: contextName, server: cluster.url, caBundle: cluster.caBundle, token: cluster.adminToken };
+    this.#writeKubeconfigs(context);
+    this.#publish({ context });
+    this.#offerCluster(cluster);
+  }
+
+  get #nodeNames(): string[] {
+    return workerNodes(this.#config).map(({ name }) => name);
+  }
+
+  #writeKubeconfigs(context: Context): void {
+    const { kubeconfig } = this.#files;
+    // Keeps what the user has changed in it, such as the namespace.
+    if (!hasContext(kubeconfig, contextName)) writePrivateFile(kubeconfig, '');
+    addContext(kubeconfig, context, {});
+    const [before, wanted] = [this.#previous?.userKubeconfig, this.#launch.userKubeconfig];
+    try {
+      if (before && before !== wanted) removeContext(before, contextName);
+      if (wanted) addContext(wanted, context);
+    } catch (error) {
+      // The cluster is usable without it.
+      this.#print(`Warning: your own kubeconfig could not be updated: ${messageOf(error)}`);
+    }
+  }
+
+  /** Rejects if the nodes do not become Ready, or if `signal` aborts. */
+  async waitUntilReady(signal: AbortSignal, onSlow: (obstacle: Obstacle) => void): Promise<void> {
+    const docker = new DockerClient(this.#launch.socketPath);
+    const wait = { api: this.#cluster!, docker, nodeNames: this.#nodeNames, clock: this.#clock, signal, onSlow };
+    for (const warning of await waitUntilReady(wait)) this.#print(warning);
+    signal.throwIfAborted();
+    this.#publish({ phase: 'ready', isShown: this.#page!.endpoint.viewers > 0 });
+  }
+
+  get isReady(): boolean {
+    return this.#running.phase === 'ready';
+  }
+
+  /** Pods keep running. Rejects if a new cluster cannot be removed from the engine. */
+  async stop(): Promise<void> {
+    await Promise.all([this.#page?.endpoint.close(), this.#page?.site.close()]);
+    await this.#cluster?.stop();
+    this.#clock.close();
+    if (this.#launch.isNew && !this.isReady) await this.#rollBack();
+  }
+
+  async #rollBack(): Promise<void> {
+    const { id, socketPath, userKubeconfig } = this.#launch;
+    if (userKubeconfig) attempt(() => removeContext(userKubeconfig, contextName));
+    if (this.#hasTouchedEngine) {
+      const docker = new DockerClient(socketPath, openDockerLog(this.#files.dockerLog, this.#clock)('up'));
+      await removeFromEngine(docker, await takeInventory(docker, [id]), true);
+    }
+    rmSync(this.#files.directory, { recursive: true, force: true });
+  }
+
+  #saveOffset(offset: number): void {
+    const clockOffset = Math.max(0, Math.round(offset));
+    const hasChanged = Math.abs(clockOffset - (this.#state.clockOffset ?? 0)) >= minOffsetChangeMs;
+    // etcd reports a full disk.
+    if (hasChanged) attempt(() => this.#save({ clockOffset }));
   }
 
   #save(change: Partial<ClusterState>): void {
     const state = { ...this.#state, ...change };
     this.#files.writeCluster(state);
     this.#state = state;
+  }
+
+  #publish(change: Partial<RunningUp>): void {
+    this.#running = { ...this.#running, ...change };
+    this.#files.writeRunning(this.#running);
   }
 }

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { defaultSettings } from './settings/settings.ts';
 import { UpFiles } from './state.ts';
 
 function withClusterFile(text: string): UpFiles {
@@ -27,7 +28,7 @@ test('a cluster.json of format 1, as 0.7 writes it, stays readable', () => {
     id: '3fa9c107be52',
     socketPath: '/home/ada/.docker/run/docker.sock',
     port: 4173,
-    nodes: 3,
+    settings: defaultSettings(3),
     sandbox: 'sandbox-5d1e8a40c2f7',
     userKubeconfig: '/home/ada/.kube/config',
   });
@@ -38,9 +39,21 @@ test('format 1 stays readable without its optional fields', () => {
   expect(files.readCluster()).toEqual({ id: '3fa9c107be52', socketPath: '/docker.sock', port: 4173 });
 });
 
+test('an invalid number of nodes is ignored', () => {
+  const files = withClusterFile('{"format":1,"port":4173,"id":"3fa9c107be52","socketPath":"/s","nodes":900}');
+  expect(files.readCluster()?.settings).toBeUndefined();
+});
+
+test("a cluster's objects are in its sandbox until the data directory exists", () => {
+  const files = withClusterFile('{"format":1,"port":4173,"id":"3fa9c107be52","socketPath":"/s","sandbox":"mine"}');
+  expect(files.awaitedSandbox(files.readCluster())).toBe('mine');
+  mkdirSync(files.data);
+  expect(files.awaitedSandbox(files.readCluster())).toBeUndefined();
+});
+
 test('a later format is refused rather than treated as damaged', () => {
-  const files = withClusterFile('{"format":2}');
+  const files = withClusterFile('{"format":3}');
   expect(() => files.readCluster()).toThrow(
-    `${files.cluster} has format 2, from a newer release of Drydock: use that release`,
+    `${files.cluster} has format 3, from a newer release of Drydock: use that release`,
   );
 });

@@ -14,7 +14,7 @@ import { createMemoryBlocks } from '../../env/simulated/memory-blocks.ts';
 import { systemRandom } from '../../env/system-random.ts';
 import { silentTrace } from '../../env/trace.ts';
 import type { HostContext, OpenHost } from '../assembly/host.ts';
-import { AdjustableClock } from '../cluster-clock.ts';
+import { AdjustableClock, type AdjustableClockOptions } from '../cluster-clock.ts';
 import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';
 
 export interface NodeHostOptions {
@@ -24,6 +24,7 @@ export interface NodeHostOptions {
   tracing?: boolean;
   /** Set if a UI shares this thread. A request is a function call, so it would get trace events while it renders. */
   defersTrace?: boolean;
+  clock?: Pick<AdjustableClockOptions, 'offset' | 'remember'> | undefined;
 }
 
 export const nodeHost =
@@ -39,6 +40,7 @@ function createNodeHost(options: NodeHostOptions, { trace, conductor, roundTrip 
   const blocks = createMemoryBlocks();
   const alive = new Map<string, { clock: ScaledClock; faults: ProcessFaults; kill: AbortController }>();
   const clock = new AdjustableClock({
+    ...options.clock,
     roundTrip,
     broadcast: (setting) => {
       for (const process of alive.values()) setFaultyClock(process.clock, setting, process.faults);

@@ -31,9 +31,7 @@ export interface RecoveryPlan {
 
 /** Finds the latest consistent state. `apply` rebuilds the members, and returns the locations of their old data. */
 export async function planRecovery(disks: MemberDisks): Promise<{ plan: RecoveryPlan; apply(): Promise<string[]> }> {
-  const state = new State();
-  const wasInterrupted = await loadInterrupted(disks.values(), state);
-  const lost = wasInterrupted ? [] : await loadSalvaged(await disksOfCluster(disks), state);
+  const { state, lost, lostKeys } = await salvage(disks);
   const { currentRevision, keyCount } = state.store;
   const restored =
     currentRevision > 1
@@ -43,9 +41,23 @@ export async function planRecovery(disks: MemberDisks): Promise<{ plan: Recovery
     lost.length > 0
       ? `It loses what the damaged data held, and ${count(lost.length, 'later write')}.`
       : 'No later write is readable; any that only the damaged data held is lost.';
-  const lostKeys = [...new Set(lost.flatMap(keysOf))].map(bytesToUtf8).sort();
   return { plan: { summary: `${restored} ${loss}`, lostKeys }, apply: () => rebuild(disks, state) };
 }
+
+/** A backup of the latest consistent state, unless that is empty. The disks are not modified. */
+export async function salvageBackup(disks: MemberDisks): Promise<{ backup: string; lostKeys: string[] } | undefined> {
+  const { state, lostKeys } = await salvage(disks);
+  return state.store.currentRevision > 1 ? { backup: backupOfState(state), lostKeys } : undefined;
+}
+
+async function salvage(disks: MemberDisks): Promise<{ state: State; lost: Command[]; lostKeys: string[] }> {
+  const state = new State();
+  const wasInterrupted = await loadInterrupted(disks.values(), state);
+  const lost = wasInterrupted ? [] : await loadSalvaged(await disksOfCluster(disks), state);
+  return { state, lost, lostKeys: [...new Set(lost.flatMap(keysOf))].map(bytesToUtf8).sort() };
+}
+
+const backupOfState = (state: State) => [...writeBackup(takeSnapshot(state))].join('');
 
 /** The newest state that is readable on one disk, which is not modified. It may include uncommitted writes. */
 export async function readMemberState(disk: Disk): Promise<State> {
@@ -179,7 +191,7 @@ const keysOfTxn = ({ success = [], failure = [] }: TxnRequest): string[] =>
   );
 
 async function rebuild(disks: MemberDisks, state: State): Promise<string[]> {
-  const backup = [...writeBackup(takeSnapshot(state))].join('');
+  const backup = backupOfState(state);
   const members = membersIn(backup, processesOf(disks));
   const movedTo = [];
   // no member starts while it has this blob, so old and new members never meet

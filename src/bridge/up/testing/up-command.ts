@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DockerClient } from '../../../cri/docker/client/client.ts';
+import { attempt } from '../../../lib/errors.ts';
 import { UpFiles } from '../state.ts';
 
 export interface Command {
@@ -32,6 +33,7 @@ export function testUser(socketPath: string, site: string) {
     KUBECONFIG: userKubeconfig,
     DOCKER_HOST: `unix://${socketPath}`,
   };
+  const files = new UpFiles(join(home, 'drydock'));
   const children: ChildProcess[] = [];
 
   function start(...args: string[]): Command {
@@ -50,11 +52,13 @@ export function testUser(socketPath: string, site: string) {
   return {
     env,
     userKubeconfig,
-    files: new UpFiles(join(home, 'drydock')),
+    files,
     up: (...flags: string[]) => start('up', '--no-open', '--offline', `--directory=${site}`, ...flags),
     down: (...flags: string[]) => finished(start('down', ...flags)),
     close() {
       for (const child of children) child.kill('SIGKILL');
+      const pid = files.readRunning()?.pid;
+      if (pid) attempt(() => process.kill(pid, 'SIGKILL'));
       rmSync(home, { recursive: true, force: true });
     },
   };
