@@ -59,6 +59,8 @@ export interface ServicePortRequest {
   port: number;
   /** Set for a hostPort. */
   containerPort?: number;
+  /** Image names with localhost and this port refer to it, so the engine itself must reach it. */
+  isRegistry?: boolean;
 }
 
 export interface PublishedPort extends ServicePortRequest {
@@ -66,4 +68,6 @@ export interface PublishedPort extends ServicePortRequest {
   localPort: number;
   /** Why it could not be published. */
   error?: string;
+  /** Why it is published elsewhere or only in part, and how to change that. */
+  note?: string;
 }

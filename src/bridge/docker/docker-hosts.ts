@@ -18,6 +18,7 @@ import { type Gateway, openHttpsGateway } from '../gateway/https-gateway.ts';
 import { type AgentConnection, connectToAgent, isAgent, unpairedAgentMessage } from './agent/agents.ts';
 import { beforeExit } from './before-exit.ts';
 import { joinGateway } from './docker-node.ts';
+import { findLogin } from './engine/logins.ts';
 
 export interface DockerHostsOptions {
   /** The engines' unix sockets, and addresses of agents on other machines. */
@@ -98,7 +99,7 @@ export function serveDockerHost(webSocket: WebSocket, options: DockerHostsOption
       socketPath: engine || (sockets[0] as string),
       nodeName,
       cluster,
-      settings: options.settings,
+      settings: { ...options.settings, findLogin },
       log: options.log(nodeName),
       services: { apiServer: { address, port, take: (connection) => joinGateway(connection, own) } },
       onFrames(frames) {

@@ -15,6 +15,7 @@ import type { Env } from '../../env/env.ts';
 import { realClock } from '../../env/scaled-clock.ts';
 import type { Duplex as Connection } from '../../lib/socket.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
+import { findLogin } from './engine/logins.ts';
 import { serveNodeDns } from './node-dns.ts';
 
 export interface DockerNodeOptions {
@@ -56,7 +57,7 @@ export async function openLocalDockerMachine(
       },
     },
     cluster,
-    settings,
+    settings: { ...settings, findLogin },
     log(command) {
       if (hasStopped) throw new Error(`node ${env.name} has stopped`);
       log(command);

@@ -1,5 +1,7 @@
 // What the command line decides about the Docker nodes of a cluster. The page cannot change it.
 
+import type { Credentials } from '../runtime.ts';
+
 export interface DockerSettings {
   /** Which pods may have what could take over the engine's host: none, all, or those of these namespaces. Default: none. */
   hostAccess?: 'denied' | 'allowed' | readonly string[] | undefined;
@@ -15,6 +17,8 @@ export interface DockerSettings {
   mounts?: readonly NodeMount[] | undefined;
   /** The images that come with Drydock. If omitted, there are none. */
   bundledImages?: BundledImages | undefined;
+  /** The user's login for a registry such as "ghcr.io". The message of a rejection is shown in the pod's Events. */
+  findLogin?: ((registry: string) => Promise<RegistryLogin | undefined>) | undefined;
 }
 
 /** A folder or file of the user's computer, which pods reach as a hostPath without host access. */
@@ -27,6 +31,9 @@ export interface NodeMount {
   /** Default: every node. */
   node?: string;
 }
+
+/** The engine's AuthConfig. */
+export type RegistryLogin = { serveraddress: string } & (Credentials | { identitytoken: string });
 
 export interface BundledImages {
   /** The site's `images` folder. */

@@ -7,10 +7,13 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { messageOf } from '../../../lib/errors.ts';
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 const defaultSocket = '/var/run/docker.sock';
 const defaultEndpoint = process.platform === 'win32' ? 'npipe:////./pipe/docker_engine' : `unix://${defaultSocket}`;
+
+export const configDirectory = (env: Environment): string =>
+  env['DOCKER_CONFIG'] || join(env['HOME'] || homedir(), '.docker');
 
 /**
  * Returns the path of the engine's socket, without connecting to it. Throws if it is not a Unix socket.
@@ -19,7 +22,7 @@ const defaultEndpoint = process.platform === 'win32' ? 'npipe:////./pipe/docker_
 export function findEngine(env: Environment = process.env): string {
   const host = env['DOCKER_HOST']?.trim();
   if (host) return socketOf(host, 'DOCKER_HOST');
-  const directory = env['DOCKER_CONFIG'] || join(env['HOME'] || homedir(), '.docker');
+  const directory = configDirectory(env);
   const configPath = join(directory, 'config.json');
   const context = env['DOCKER_CONTEXT'] || readJson<{ currentContext?: unknown }>(configPath)?.currentContext;
   if (!context || context === 'default') return socketOf(defaultEndpoint, "Docker's default endpoint");

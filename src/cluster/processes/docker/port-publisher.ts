@@ -22,9 +22,9 @@ export interface PortPublisher extends Running {
   ports(): Promise<PublishedServicePort[]>;
 }
 
-function messageFor({ title }: PortToPublish, { protocol, port, localPort, error }: PublishedPort): string {
-  if (!error) return `Published ${protocol} ${title} at localhost:${localPort}`;
-  const advice = `Free the port, choose another one, or start Drydock with --publish=LOCAL_PORT:${port}`;
+function messageFor({ title }: PortToPublish, { protocol, port, localPort, error, note }: PublishedPort): string {
+  if (!error) return `Published ${protocol} ${title} at localhost:${localPort}${note ? `. ${note}` : ''}`;
+  const advice = `To use another local port, start Drydock with --publish=LOCAL_PORT:${port}`;
   return `Cannot publish ${protocol} ${title}: ${error}. ${advice}`;
 }
 

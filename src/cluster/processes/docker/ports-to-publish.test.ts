@@ -36,5 +36,7 @@ test('hostPorts of running pods come first, then the ports of Services by age', 
 test('a Service with the localhost label is published through its ClusterIP', () => {
   const registry = service('registry', 2025, { type: 'ClusterIP', clusterIP: '10.96.0.50', ports: [{ port: 5000 }] });
   registry.metadata.labels = { [localhostLabel]: 'true' };
-  expect(portsToPublish([], [registry], '172.18.0.2')).toMatchObject([{ request: { ip: '10.96.0.50', port: 5000 } }]);
+  expect(portsToPublish([], [registry], '172.18.0.2')).toMatchObject([
+    { request: { ip: '10.96.0.50', port: 5000, isRegistry: true } },
+  ]);
 });

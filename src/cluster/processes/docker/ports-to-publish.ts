@@ -44,8 +44,10 @@ function servicePortsOf(service: Service, all: readonly Service[], nodeIp: strin
   return ports.flatMap(({ protocol = 'TCP', port, nodePort }) => {
     if (!isPublishable(protocol)) return [];
     const found: PortToPublish[] = [];
-    const ip = loadBalancerIp ?? (serviceOnLocalhost(all, port) === service ? clusterIP : undefined);
-    if (ip) found.push({ ...common, title: `port ${port}`, request: { protocol, ip, port } });
+    const isOnLocalhost = serviceOnLocalhost(all, port) === service;
+    const ip = loadBalancerIp ?? (isOnLocalhost ? clusterIP : undefined);
+    const registry = isOnLocalhost && protocol === 'TCP' && { isRegistry: true };
+    if (ip) found.push({ ...common, title: `port ${port}`, request: { protocol, ip, port, ...registry } });
     if (nodePort)
       found.push({ ...common, title: `node port ${nodePort}`, request: { protocol, ip: nodeIp, port: nodePort } });
     return found;

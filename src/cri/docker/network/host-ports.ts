@@ -47,7 +47,7 @@ export class HostPorts {
         })),
       );
       const error = errors.find((each, i) => each && mapped[i]?.id === starting);
-      if (error) throw new RuntimeError('Unavailable', `cannot publish a hostPort: ${error}`);
+      if (error) throw new RuntimeError('Unavailable', `cannot publish a hostPort: ${error.message}`);
     });
   }
 }

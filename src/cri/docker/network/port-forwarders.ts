@@ -21,6 +21,12 @@ export interface Forward {
   port: number;
 }
 
+export interface ForwardFailure {
+  /** `inUse`: by a program that is not a container. `notPermitted`: the computer does not let the engine listen there. */
+  cause?: 'inUse' | 'notPermitted';
+  message: string;
+}
+
 interface Listed {
   Id: string;
   Names: string[];
@@ -32,7 +38,9 @@ interface Listed {
 export const loopback = '127.0.0.1';
 const anyAddress = '0.0.0.0';
 const maxForwarders = 100;
-const addressInUse = /address already in use|port is already allocated/i;
+/** The API has no error codes. Docker Desktop passes on the errors of macOS and Windows. */
+const addressInUse = /address already in use|port is already allocated|only one usage of each socket address/i;
+const notPermitted = /vmnetd|not allowed as current user|bind: permission denied|forbidden by its access permissions/i;
 
 const keyOf = ({ protocol, localIp, localPort, ip, port }: Forward) =>
   JSON.stringify({ protocol, localIp, localPort, ip, port });
@@ -64,8 +72,8 @@ export class PortForwarders {
     this.kind = kind;
   }
 
-  /** Leaves exactly these forwarders. Resolves with an error message, or undefined, for each. */
-  set(forwards: readonly Forward[]): Promise<(string | undefined)[]> {
+  /** Leaves exactly these forwarders. Resolves with a failure, or undefined, for each. */
+  set(forwards: readonly Forward[]): Promise<(ForwardFailure | undefined)[]> {
     return this.work.run(async () => {
       const filters = filtersFor(this.host.nodeName, { label: [`${kindLabel}=${this.kind}`] });
       const found = await this.host.docker.json<Listed[]>('GET', '/containers/json', { query: { all: true, filters } });
@@ -77,11 +85,11 @@ export class PortForwarders {
         else await this.remove(Id);
       }
       for (const id of this.configured) if (!found.some(({ Id }) => Id === id)) this.configured.delete(id);
-      const errors: (string | undefined)[] = [];
+      const errors: (ForwardFailure | undefined)[] = [];
       for (const forward of forwards) {
         const id = running.get(keyOf(forward));
         if (id === undefined && this.configured.size >= maxForwarders)
-          errors.push(`a node publishes at most ${maxForwarders} ports`);
+          errors.push({ message: `a node publishes at most ${maxForwarders} ports` });
         else errors.push(await this.ensure(forward, id));
       }
       return errors;
@@ -108,13 +116,14 @@ export class PortForwarders {
     return holder?.Names[0]?.slice('/'.length);
   }
 
-  private async ensure(forward: Forward, existing: string | undefined): Promise<string | undefined> {
+  private async ensure(forward: Forward, existing: string | undefined): Promise<ForwardFailure | undefined> {
     if (existing && this.configured.has(existing)) return undefined;
     const { docker } = this.host;
     const node = await this.host.node();
-    const inUse = `${forward.localIp}:${forward.localPort} is already in use`;
+    const address = `${forward.localIp}:${forward.localPort}`;
+    const inUse = `${address} is already in use`;
     const holder = !existing && (await this.holderOf(forward));
-    if (holder) return `${inUse} by the container ${holder}`;
+    if (holder) return { message: `${inUse} by the container ${holder}` };
     let id = existing;
     try {
       id ??= await this.create(forward);
@@ -126,8 +135,11 @@ export class PortForwarders {
       return undefined;
     } catch (error) {
       if (id) await this.remove(id);
-      const isTaken = error instanceof DockerApiError && addressInUse.test(error.message);
-      return isTaken ? inUse : messageOf(error);
+      const response = error instanceof DockerApiError ? error.message : '';
+      if (addressInUse.test(response)) return { cause: 'inUse', message: inUse };
+      if (notPermitted.test(response))
+        return { cause: 'notPermitted', message: `this computer does not permit Docker to listen on ${address}` };
+      return { message: messageOf(error) };
     }
   }
 

@@ -4,8 +4,20 @@ import { parseIp } from '../../../api/util/ip.ts';
 import type { PublishedPort, ServicePortRequest } from '../../docker-control.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
+import type { NodeContainer } from '../host/node-container.ts';
 import type { NodeRules } from './node-rules.ts';
-import { loopback, PortForwarders } from './port-forwarders.ts';
+import { type ForwardFailure, loopback, PortForwarders } from './port-forwarders.ts';
+
+interface Attempt {
+  request: ServicePortRequest;
+  localPort: number;
+  failure?: ForwardFailure | undefined;
+}
+
+const firstUnprivilegedPort = 1024;
+/** Port 80 becomes 20080. Applications use 8080, browsers block 10080, and node ports start at 30000. */
+const substituteOffset = 20_000;
+const airPlayPorts = [5000, 7000];
 
 const isHostPort = ({ containerPort }: ServicePortRequest) => containerPort !== undefined;
 const isValid = ({ ip, port, containerPort = port }: ServicePortRequest) =>
@@ -15,6 +27,8 @@ export class PublishedPorts {
   private readonly host: DockerHost;
   private readonly hostPorts: PortForwarders;
   private readonly servicePorts: PortForwarders;
+  /** Those that the engine may not open. macOS permits users only the wildcard address, which would expose them. */
+  private readonly privilegedPorts = new Set<number>();
 
   constructor(host: DockerHost, rules: NodeRules) {
     this.host = host;
@@ -29,25 +43,71 @@ export class PublishedPorts {
     const invalid = requests.find((request) => !isValid(request));
     if (invalid) throw new RuntimeError('InvalidArgument', `cannot publish ${invalid.ip}:${invalid.port}`);
     // A node that is still starting is not yet the publisher, and would remove the forwarders of its last run.
-    await host.node();
+    const node = await host.node();
     return host.siblings.portChanges.run(async () => {
       const isPublisher = host.siblings.publisher === host;
       // If the node that published before is frozen or has crashed, it does not free the ports itself.
       if (isPublisher) await this.servicePorts.removeThoseOfOtherNodes();
-      const ofServices = isPublisher ? requests.filter((request) => !isHostPort(request)) : [];
+      else await this.servicePorts.set([]);
+      const ofPods = await this.publish(this.hostPorts, requests.filter(isHostPort));
+      const ofServices = requests.filter((request) => !isHostPort(request));
       return [
-        ...(await this.publish(this.hostPorts, requests.filter(isHostPort))),
-        ...(await this.publish(this.servicePorts, ofServices)),
+        ...ofPods.map((attempt) => this.resultOf(attempt)),
+        ...(isPublisher ? await this.publishServices(node, ofServices) : []),
       ];
     });
   }
 
-  private async publish(forwarders: PortForwarders, requests: ServicePortRequest[]): Promise<PublishedPort[]> {
-    const { publish } = this.host.settings;
-    const ports = requests.map((request) => ({ ...request, localPort: publish?.[request.port] ?? request.port }));
-    const errors = await forwarders.set(
-      ports.map((each) => ({ ...each, localIp: loopback, port: each.containerPort ?? each.port })),
+  /** A registry whose port is taken on the computer is relayed to the engine instead. */
+  private async publishServices(node: NodeContainer, requests: ServicePortRequest[]): Promise<PublishedPort[]> {
+    const { engineRelays } = this.host.siblings;
+    engineRelays.retain(node, requests);
+    const forwarded = requests.filter((request) => !engineRelays.has(request));
+    const attempts = await this.publish(this.servicePorts, forwarded);
+    for (const { request, localPort, failure } of attempts)
+      if (request.isRegistry && failure?.cause === 'inUse' && localPort === request.port)
+        await engineRelays.open(node, request);
+    return requests.map((request) => {
+      const attempt = attempts.find((each) => each.request === request);
+      if (attempt && !engineRelays.has(request)) return this.resultOf(attempt);
+      const note = `Only docker push and image pulls reach it, because the computer's port is in use${holderOf(request.port)}`;
+      return { ...request, localPort: request.port, note };
+    });
+  }
+
+  private async publish(forwarders: PortForwarders, requests: ServicePortRequest[]): Promise<Attempt[]> {
+    const attempts = requests.map((request) => ({ request, localPort: this.localPortOf(request.port) }));
+    const failures = await forwarders.set(
+      attempts.map(({ request, localPort }) => ({
+        ...request,
+        localIp: loopback,
+        localPort,
+        port: request.containerPort ?? request.port,
+      })),
     );
-    return ports.map((port, i) => ({ ...port, ...(errors[i] && { error: errors[i] }) }));
+    for (const [i, { port }] of requests.entries())
+      if (failures[i]?.cause === 'notPermitted' && port < firstUnprivilegedPort) this.privilegedPorts.add(port);
+    const hasMoved = attempts.some(({ request, localPort }) => localPort !== this.localPortOf(request.port));
+    if (hasMoved) return this.publish(forwarders, requests);
+    return attempts.map((attempt, i) => ({ ...attempt, failure: failures[i] }));
+  }
+
+  private localPortOf(port: number): number {
+    return this.host.settings.publish?.[port] ?? (this.privilegedPorts.has(port) ? port + substituteOffset : port);
+  }
+
+  private resultOf({ request, localPort, failure }: Attempt): PublishedPort {
+    const result = { ...request, localPort };
+    if (failure?.cause === 'inUse') return { ...result, error: failure.message + holderOf(localPort) };
+    if (failure) return { ...result, error: failure.message };
+    if (localPort === (this.host.settings.publish?.[request.port] ?? request.port)) return result;
+    const note = `This computer does not permit Docker to listen on ${loopback}:${request.port}. To choose the port, start Drydock with --publish=LOCAL_PORT:${request.port}`;
+    return { ...result, note };
   }
 }
+
+/** The program that probably has a port, as the end of a sentence. */
+const holderOf = (port: number): string =>
+  process.platform === 'darwin' && airPlayPorts.includes(port)
+    ? ', probably by AirPlay Receiver, which you can turn off in System Settings > General > AirDrop & Handoff'
+    : '';

@@ -7,6 +7,7 @@ import { getOrInsert } from '../../../lib/maps.ts';
 import { runAgent } from '../host/host-tools.ts';
 import type { NodeContainer } from '../host/node-container.ts';
 import { halvesOf } from '../host/node-requests.ts';
+import { EngineRelays } from './engine-relays.ts';
 
 export interface Sibling {
   readonly nodeName: string;
@@ -25,6 +26,8 @@ export class Siblings {
   readonly portChanges = new Serial();
   /** Serializes changes of data volumes, because a new holder's mount would recreate a volume that was just removed. */
   readonly volumeChanges = new Serial();
+  /** Shared, so that a new publisher can close those of a node that is frozen. */
+  readonly engineRelays = new EngineRelays();
   private readonly members = new Set<Sibling>();
   private readonly work = new Serial();
 

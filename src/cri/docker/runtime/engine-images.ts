@@ -6,6 +6,7 @@ import { imageRepository, parseImageReference } from '../../image-reference.ts';
 import { type Credentials, type PullOptions, RuntimeError } from '../../runtime.ts';
 import { DockerApiError, type DockerClient } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
+import type { DockerSettings, RegistryLogin } from '../settings.ts';
 
 export interface InspectedImage {
   Id: string;
@@ -16,6 +17,8 @@ export interface InspectedImage {
 }
 
 const notFoundMessage = /not found|manifest unknown|does not exist|pull access denied|no such image|name unknown/i;
+/** Go's errors for a registry that did not respond, for which a login would make no difference. */
+const unreachableMessage = /dial (tcp|udp)|Client\.Timeout|context deadline exceeded/;
 const lookupTimeoutMs = 10_000;
 /** The statuses of a lookup that the registry has answered. Docker Hub denies access to a missing repository. */
 const absentStatuses = [401, 403, 404];
@@ -38,21 +41,26 @@ function repositoryOf(name: string): string | undefined {
 export const repoDigestOf = ({ RepoDigests }: InspectedImage, name: string): string | undefined =>
   RepoDigests?.find((each) => repositoryOf(each) === repositoryOf(name));
 
-function authHeaders(credentials: Credentials | undefined) {
+type Login = Credentials | RegistryLogin | undefined;
+
+function authHeaders(credentials: Login) {
   // Go's base64.URLEncoding requires the padding that Node's base64url omits
   const login = Buffer.from(JSON.stringify(credentials ?? {})).toString('base64url');
   return { 'X-Registry-Auth': login.padEnd(Math.ceil(login.length / 4) * 4, '=') };
 }
 
+const isOfficial = (reference: string) => reference.startsWith('docker.io/library/');
 const digestReference = (image: InspectedImage, name: string) => `${repositoryOf(name)}@${image.Id}`;
 
 export class EngineImages {
   private readonly docker: DockerClient;
+  private readonly findLogin: DockerSettings['findLogin'];
   /** Whether a registry has a digest reference, as far as lookups and pulls have shown. */
   private readonly published = new Map<string, boolean>();
 
-  constructor(docker: DockerClient) {
+  constructor(docker: DockerClient, findLogin: DockerSettings['findLogin']) {
     this.docker = docker;
+    this.findLogin = findLogin;
   }
 
   /**
@@ -74,39 +82,76 @@ export class EngineImages {
     if (!repoDigestOf(image, name)) return false;
     const reference = digestReference(image, name);
     // Users cannot push official images, so that result is final.
-    if (this.published.has(reference) && reference.startsWith('docker.io/library/')) return false;
+    if (this.published.has(reference) && isOfficial(reference)) return false;
 
-    for (const each of [...credentials, undefined])
+    const lookUp = async (login: Login) => {
       try {
-        const call = { headers: authHeaders(each), timeout: lookupTimeoutMs };
+        const call = { headers: authHeaders(login), timeout: lookupTimeoutMs };
         await this.docker.json('GET', `/distribution/${reference}/json`, call);
-        this.published.set(reference, true);
-        return true;
+        return 'found';
       } catch (error) {
-        if (!(error instanceof DockerApiError && absentStatuses.includes(error.status))) return false;
+        return error instanceof DockerApiError && absentStatuses.includes(error.status) ? 'absent' : 'unknown';
       }
-    this.published.set(reference, false);
-    return false;
+    };
+    let result = 'absent';
+    for (const each of [...credentials, undefined]) if (result === 'absent') result = await lookUp(each);
+    if (result === 'absent' && !isOfficial(reference)) {
+      const login = await this.loginFor(name).catch(() => undefined);
+      if (login) result = await lookUp(login);
+    }
+    if (result !== 'unknown') this.published.set(reference, result === 'found');
+    return result === 'found';
   }
 
-  /** `name` is a full name. Resolves with the image's ID, or with the error if the registry did not provide it. */
+  /**
+   * `name` is a full name. Resolves with the image's ID, or with the error if the registry did not provide it.
+   * It tries the pod's credentials, none, and then the user's login, so a public image never waits for a keychain.
+   */
   async pull(name: string, { credentials = [], progress }: PullOptions): Promise<string | RuntimeError> {
-    let failure: unknown;
-    // The last attempt is anonymous.
-    for (const each of [...credentials, undefined])
-      try {
-        // No timeout: the engine sends nothing while it waits for a slow registry.
-        const call = { query: { fromImage: name }, headers: authHeaders(each), timeout: 0 };
-        await followProgress(await this.docker.open('POST', '/images/create', call), progress);
-        const image = await inspectImage(this.docker, name);
-        if (!image) throw new RuntimeError('Internal', `the Docker engine pulled ${name} and does not have it`);
-        this.published.set(digestReference(image, name), true);
-        return image.Id;
-      } catch (error) {
-        if (error instanceof RuntimeError) throw error;
-        failure ??= error;
-      }
-    const message = messageOf(failure);
-    return new RuntimeError(notFoundMessage.test(message) ? 'NotFound' : 'Unavailable', message);
+    const failures: string[] = [];
+    for (const each of [...credentials, undefined]) {
+      const pulled = await this.pullWith(name, each, progress);
+      if ('id' in pulled) return pulled.id;
+      failures.push(pulled.failure);
+    }
+    const [message = ''] = failures;
+    const failed = (more = '') =>
+      new RuntimeError(notFoundMessage.test(message) ? 'NotFound' : 'Unavailable', message + more);
+    if (unreachableMessage.test(message)) return failed();
+
+    let login: Login;
+    try {
+      login = await this.loginFor(name);
+    } catch (error) {
+      return failed(`; the credentials of docker login were not tried: ${messageOf(error)}`);
+    }
+    if (!login) return failed();
+    const pulled = await this.pullWith(name, login, progress);
+    if ('id' in pulled) return pulled.id;
+    return failed(pulled.failure === message ? '' : `; with the credentials of docker login: ${pulled.failure}`);
+  }
+
+  private async loginFor(name: string): Promise<RegistryLogin | undefined> {
+    const reference = parseImageReference(name);
+    return 'error' in reference ? undefined : this.findLogin?.(reference.domain);
+  }
+
+  private async pullWith(
+    name: string,
+    login: Login,
+    progress: PullOptions['progress'],
+  ): Promise<{ id: string } | { failure: string }> {
+    try {
+      // No timeout: the engine sends nothing while it waits for a slow registry.
+      const call = { query: { fromImage: name }, headers: authHeaders(login), timeout: 0 };
+      await followProgress(await this.docker.open('POST', '/images/create', call), progress);
+      const image = await inspectImage(this.docker, name);
+      if (!image) throw new RuntimeError('Internal', `the Docker engine pulled ${name} and does not have it`);
+      this.published.set(digestReference(image, name), true);
+      return { id: image.Id };
+    } catch (error) {
+      if (error instanceof RuntimeError) throw error;
+      return { failure: messageOf(error) };
+    }
   }
 }

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { OciLayout, tarOf } from '../../../image-store/testing/oci-layout.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
@@ -13,7 +13,7 @@ import { exampleContainer, exampleSandbox } from '../../testing/conformance-exam
 import { DockerClient, type RequestOptions } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
 import { createDockerNode } from '../index.ts';
-import type { BundledImages } from '../settings.ts';
+import type { BundledImages, DockerSettings } from '../settings.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../testing/engine.ts';
 import { noRegistry, push, startRegistry } from '../testing/registry.ts';
 import { DockerImages } from './images.ts';
@@ -21,6 +21,7 @@ import { removeOwnImages } from './own-images.ts';
 
 const online = { directory: join(publicDirectory, 'images'), offline: false };
 const offline = { ...online, offline: true };
+const [password, bcrypt] = ['s3cret???>>>', '$2b$04$sSIsnQP/O9WWOLkZQp5vAOk.iqyT9OctsJe8yxo1p0jhcUxZC/1ou'];
 
 /** An images folder whose one image has a program that no kernel can run. */
 async function writeBundle(directory: string, repository: string, pending: object[] = []) {
@@ -121,7 +122,6 @@ skipIf(noEngine).describe('the images of a Docker node', { timeout: 180_000 }, (
   });
 
   skipIf(noRegistry).test('pull secrets of any length work', async () => {
-    const [password, bcrypt] = ['s3cret???>>>', '$2b$04$sSIsnQP/O9WWOLkZQp5vAOk.iqyT9OctsJe8yxo1p0jhcUxZC/1ou'];
     const logins = ['a', 'ab', 'abc'].map((username) => ({ username, password }));
     const htpasswd = logins.map(({ username }) => `${username}:${bcrypt}\n`).join('');
     onTestFinished(startRegistry(engine, '127.0.0.1:5002', htpasswd));
@@ -139,6 +139,40 @@ skipIf(noEngine).describe('the images of a Docker node', { timeout: 180_000 }, (
       expect(await images.pull(repo, { credentials: [login] })).toBe(moved);
     }
     await expect(images.pull(repo)).rejects.toThrow(/no basic auth credentials.*IfNotPresent/);
+  });
+
+  skipIf(noRegistry).test("the user's login is tried last, and never logged", async () => {
+    const [closed, open] = ['localhost:5005', 'localhost:5006'];
+    const login = { username: 'me', password, serveraddress: closed };
+    onTestFinished(startRegistry(engine, '127.0.0.1:5005', `me:${bcrypt}\n`));
+    onTestFinished(startRegistry(engine, '127.0.0.1:5006'));
+    for (const registry of [closed, open]) {
+      await build(`${registry}/app`, `ENV REGISTRY=${registry}`);
+      await push(engine, `${registry}/app`, 'latest', login);
+      await imagesOn().remove(`${registry}/app`);
+    }
+    commands = [];
+    const findLogin = vi.fn<NonNullable<DockerSettings['findLogin']>>();
+    const images = new DockerImages({ docker: client(), nodeName: 'node-1', settings: { findLogin } });
+    const pullPrivate = (options = {}) => images.pull(`${closed}/app`, options);
+
+    await images.pull(`${open}/app`);
+    await expect(images.pull('localhost:5001/closed')).rejects.toThrow('connection refused');
+    expect(findLogin).not.toHaveBeenCalled();
+
+    findLogin.mockRejectedValue(new Error('the helper is missing'));
+    await expect(pullPrivate()).rejects.toThrow(/no basic auth credentials.*docker login.*the helper is missing/);
+    findLogin.mockResolvedValue({ ...login, password: 'outdated' });
+    await expect(pullPrivate()).rejects.toThrow(/with the credentials of docker login: .*unauthorized/i);
+    findLogin.mockResolvedValue(login);
+    const id = await pullPrivate({ credentials: [{ username: 'me', password: 'outdated' }] });
+    expect(await images.status(`${closed}/app`)).toMatchObject({ id });
+    expect(new Set(findLogin.mock.calls.flat())).toEqual(new Set([closed]));
+
+    findLogin.mockClear();
+    expect(await pullPrivate({ credentials: [login] })).toBe(id);
+    expect(findLogin).not.toHaveBeenCalled();
+    expect(commands.join()).not.toMatch(/s3cret|outdated/);
   });
 
   skipIf(noRegistry).test('the engine pulls images and reports progress', async () => {

@@ -40,7 +40,7 @@ export class DockerImages {
     this.docker = docker;
     this.nodeName = nodeName;
     this.offline = settings.bundledImages?.offline ?? false;
-    this.engine = new EngineImages(docker);
+    this.engine = new EngineImages(docker, settings.findLogin);
     this.bundle = new Bundle(docker, settings.bundledImages);
   }
 

@@ -27,9 +27,9 @@ export function describePublishedPort(ports: readonly PublishedServicePort[], wa
   const own = ports.find(({ localPort }) => localPort === wanted);
   const published = own ?? ports.find(({ port }) => port === wanted);
   if (!published) return undefined;
-  const { title, owner, localPort, port, error } = published;
+  const { title, owner, localPort, port, error, note } = published;
   const target = `${title} of the ${owner}`;
   if (error)
-    return `Outside this page, ${target} cannot be reached: ${error}. Free the port, or start Drydock with --publish=LOCAL_PORT:${port}.`;
-  return `Outside this page, localhost:${localPort} is a port that Docker publishes. It leads to ${target}.`;
+    return `Outside this page, ${target} cannot be reached: ${error}. To use another local port, start Drydock with --publish=LOCAL_PORT:${port}.`;
+  return `Outside this page, localhost:${localPort} is a port that Docker publishes. It leads to ${target}.${note ? ` ${note}.` : ''}`;
 }
