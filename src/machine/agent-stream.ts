@@ -53,7 +53,7 @@ class ReceiveQueue {
   private dropped = false;
   private readonly onConsumed: (bytes: number) => void;
 
-  constructor(onConsumed: (bytes: number) => void) {
+  constructor(onConsumed: (bytes: number) => void, onCancel?: () => void) {
     this.onConsumed = onConsumed;
     this.readable = new ReadableStream<Uint8Array<ArrayBuffer>>(
       {
@@ -76,6 +76,7 @@ class ReceiveQueue {
           this.dropped = true;
           for (const chunk of this.queue.splice(0)) this.onConsumed(chunk.length);
           this.end();
+          onCancel?.();
         },
       },
       { highWaterMark: 0 },
@@ -112,6 +113,8 @@ export class AgentStream {
   outputComplete = false;
   /** Withholds credit until a quarter of the window was read, because each grant wakes the guest. */
   batchCredit = false;
+  /** Called if the reader of `stdout` cancels it. Later output is discarded. */
+  onOutputCancelled: (() => void) | undefined;
   private readonly link: StreamLink;
   private readonly out: ReceiveQueue;
   private readonly err: ReceiveQueue;
@@ -143,7 +146,7 @@ export class AgentStream {
       this.link.send(this.id, frameTypes.credit, encodeUint32(credit));
       credit = 0;
     };
-    this.out = new ReceiveQueue(onConsumed);
+    this.out = new ReceiveQueue(onConsumed, () => this.onOutputCancelled?.());
     this.err = new ReceiveQueue(onConsumed);
     this.stdout = this.out.readable;
     this.stderr = this.err.readable;

@@ -1,13 +1,14 @@
 // Opens channel streams (src/lib/http/channel-stream.ts) on behalf of a WebSocket or SPDY client.
 //
-// Invariants: a disconnect aborts the client's requests; awaiting `send` applies back pressure.
+// Invariants: a disconnect aborts the client's requests; input is discarded once a stream has ended, so that it cannot
+// stall the connection.
 
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../../env/clock.ts';
 import type { Handler } from '../../env/network.ts';
-import { ByteQueue } from '../../lib/async/byte-queue.ts';
-import { channelStreamType, channels, decodeFrames, encodeFrame, type Frame } from '../../lib/http/channel-stream.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
+import { channelStreamType, decodeFrames, type Frame, FrameQueue } from '../../lib/http/channel-stream.ts';
 import { encodeHead } from '../../lib/http/head.ts';
 import { HttpHeaders } from '../../lib/http/message.ts';
 
@@ -33,10 +34,7 @@ export function streamKind(target: string): 'exec' | 'attach' | 'portforward' | 
 
 export interface ClusterStream {
   frames: AsyncGenerator<Frame>;
-  /** Resolves when more may be sent. After the stream has ended it does nothing. */
-  send(channel: number, payload: Uint8Array | string): Promise<void>;
-  /** Half-closes the stream. */
-  end(): void;
+  input: FrameQueue;
 }
 
 function requestFor({ headers, handler }: Upgrade, target: string, init: RequestInit): Promise<Response> {
@@ -60,14 +58,11 @@ export async function openClusterStream(
   target: string,
   signal: AbortSignal,
 ): Promise<ClusterStream | Response> {
-  const queue = new ByteQueue();
-  const response = await requestFor(upgrade, target, { body: queue.readable, signal });
+  const input = new FrameQueue();
+  const response = await requestFor(upgrade, target, { body: input.readable, signal });
   if (response.status >= 300 || !response.body) return response;
-  return {
-    frames: decodeFrames(response.body),
-    send: (channel, payload) => queue.write(encodeFrame(channel, payload)),
-    end: () => queue.close(),
-  };
+  onAbort(signal, () => input.close());
+  return { frames: decodeFrames(response.body, signal), input };
 }
 
 /** Authorizes a port-forward. Returns the error response, or undefined if it is allowed. */
@@ -77,23 +72,6 @@ export async function authorizePortForward(upgrade: Upgrade): Promise<Response |
 }
 
 export const pathOf = (target: string): string => target.split('?', 1)[0] as string;
-
-/** Forwards a client's input. Resolves with true if it ended normally. */
-export async function drain(
-  input: ReadableStream<Uint8Array>,
-  forward: (chunk: Uint8Array) => Promise<void>,
-): Promise<boolean> {
-  try {
-    for await (const chunk of input) await forward(chunk);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Signals the end of the client's input on a channel. */
-export const closeChannel = (stream: ClusterStream, channel: number): Promise<void> =>
-  stream.send(channels.close, Uint8Array.of(channel));
 
 /** Rejects an upgrade with an HTTP response and closes the connection. */
 export async function refuse(socket: Duplex, response: Response): Promise<void> {

@@ -1,15 +1,19 @@
 // Port-forward: each forwarded connection becomes one channel stream (pkg/kubelet/cri/streaming/portforward).
 //
 // Invariants: a failed connection is reported on its error stream and does not affect the others; the error and data
-// streams of a request ID must both be opened within 30 s.
+// streams of a request ID must both be opened within 30 s. The protocols have no flow control per connection, so as
+// upstream, a pod that does not read one connection stalls the input of the others once that one's queues are full.
 
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { statusMessage } from '../../api/status.ts';
 import { ByteQueue } from '../../lib/async/byte-queue.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
 import { channels } from '../../lib/http/channel-stream.ts';
-import { type ClusterStream, closeChannel, drain, openClusterStream, pathOf, type Upgrade } from './cluster-stream.ts';
+import { type ClusterStream, openClusterStream, pathOf, type Upgrade } from './cluster-stream.ts';
+import { sendHeartbeatsWhileStalled } from './heartbeat.ts';
 import { SpdyConnection, type SpdyStream } from './spdy/connection.ts';
+import { receiveChannels, sendOnChannel } from './websocket-channels.ts';
 
 /** One forwarded connection, seen from the cluster. */
 interface Forwarded {
@@ -34,22 +38,21 @@ async function forward(
   const pod = decodeURIComponent(path.split('/').at(-2) ?? '');
   const refused = (why: string) => fail(`error forwarding port ${port} to pod ${pod}, uid : ${why}`);
   const finished = new AbortController();
-  const onDisconnect = () => finished.abort();
-  disconnected.addEventListener('abort', onDisconnect, { once: true });
+  const unsubscribe = onAbort(disconnected, () => finished.abort());
   try {
     const stream = await openClusterStream(upgrade, `${path}?ports=${port}`, finished.signal);
     if (stream instanceof Response) refused(statusMessage(await stream.text()));
     else {
-      void drain(input, (chunk) => stream.send(channels.stdin, chunk)).then((ended) =>
-        ended ? closeChannel(stream, channels.stdin) : finished.abort(),
-      );
+      void stream.input
+        .sendAll(channels.stdin, input, finished.signal)
+        .then((ended) => (ended ? stream.input.closeChannel(channels.stdin) : finished.abort()));
       await receive(stream, output, refused);
     }
   } catch (error) {
     // Nothing is reported to a client that aborted.
     if (!finished.signal.aborted) refused((error as Error).message);
   } finally {
-    disconnected.removeEventListener('abort', onDisconnect);
+    unsubscribe();
     finished.abort();
     input.cancel().catch(() => {});
   }
@@ -99,24 +102,19 @@ export async function servePortForward(upgrade: Upgrade, socket: Duplex): Promis
     if (data && error) {
       pair.cancelTimeout();
       pairs.delete(requestId);
-      void forwardPair(upgrade, port, data, error, connection.gone);
+      void forwardPair(upgrade, port, data, error);
     }
     return true;
   });
+  sendHeartbeatsWhileStalled(upgrade, () => connection.heartbeat());
   await connection.run();
   for (const { cancelTimeout } of pairs.values()) cancelTimeout();
 }
 
-async function forwardPair(
-  upgrade: Upgrade,
-  port: number,
-  data: SpdyStream,
-  error: SpdyStream,
-  disconnected: AbortSignal,
-): Promise<void> {
+async function forwardPair(upgrade: Upgrade, port: number, data: SpdyStream, error: SpdyStream): Promise<void> {
   error.input.cancel().catch(() => {});
   const fail = (message: string) => void error.write(Buffer.from(message));
-  await forward(upgrade, { port, input: data.input, output: (bytes) => data.write(bytes), fail }, disconnected);
+  await forward(upgrade, { port, input: data.input, output: (bytes) => data.write(bytes), fail }, data.gone);
   data.end();
   error.end();
 }
@@ -141,16 +139,12 @@ export function requestedPorts(target: string): number[] | undefined {
 export async function serveChannelPorts(upgrade: Upgrade, webSocket: WebSocket, ports: number[]): Promise<void> {
   const disconnected = new AbortController();
   const inputs: ByteQueue[] = [];
-  webSocket.on('message', (message) => {
-    const bytes = message as Buffer;
-    const channel = bytes[0];
+  receiveChannels(webSocket, async (channel, payload) => {
     // Data channels are even, and error channels are odd.
-    if (channel !== undefined && channel % 2 === 0) void inputs[channel / 2]?.write(bytes.subarray(1));
+    if (channel % 2 === 0) await inputs[channel / 2]?.write(payload);
   });
-  webSocket.on('close', () => disconnected.abort());
-  webSocket.on('error', () => webSocket.terminate());
-  const send = (channel: number, bytes: Uint8Array) =>
-    new Promise<void>((resolve) => webSocket.send(Buffer.concat([Uint8Array.of(channel), bytes]), () => resolve()));
+  upgrade.socket.once('close', () => disconnected.abort());
+  const send = (channel: number, bytes: Uint8Array) => sendOnChannel(webSocket, channel, bytes);
   const connections = ports.map((port, i) => {
     const queue = new ByteQueue();
     inputs.push(queue);

@@ -5,7 +5,8 @@
 // if the client disconnects or does not open its streams within 30 s.
 
 import { channels } from '../../lib/http/channel-stream.ts';
-import { type ClusterStream, closeChannel, drain, errorPayload, type Upgrade } from './cluster-stream.ts';
+import { type ClusterStream, errorPayload, type Upgrade } from './cluster-stream.ts';
+import { sendHeartbeatsWhileStalled } from './heartbeat.ts';
 import { SpdyConnection, type SpdyStream } from './spdy/connection.ts';
 
 const streamsTimeoutMs = 30_000;
@@ -55,6 +56,7 @@ export async function serveCommand(
     complete();
   });
   void connection.run();
+  sendHeartbeatsWhileStalled(upgrade, () => connection.heartbeat());
   await opened;
   cancel();
   if (connection.gone.aborted) return;
@@ -65,21 +67,20 @@ export async function serveCommand(
 }
 
 /** Forwards the client's stdin and terminal sizes, which are concatenated JSON objects. */
-function receive(streams: Map<string, SpdyStream>, command: ClusterStream): void {
+function receive(streams: Map<string, SpdyStream>, { input }: ClusterStream): void {
   const stdin = streams.get('stdin');
-  if (stdin) {
-    const sent = drain(stdin.input, (chunk) => command.send(channels.stdin, chunk));
-    void sent.then(() => closeChannel(command, channels.stdin));
-  }
+  if (stdin) void input.sendAll(channels.stdin, stdin.input).then(() => input.closeChannel(channels.stdin));
   const resize = streams.get('resize');
   if (!resize) return;
-  let text = '';
-  const sizes = async (chunk: Uint8Array) => {
-    text += new TextDecoder().decode(chunk);
-    for (const [size] of text.matchAll(flatJsonObject)) await command.send(channels.resize, size);
-    text = text.slice(text.lastIndexOf('}') + 1).slice(-maxPartialSizeLength);
+  const sendSizes = async () => {
+    let text = '';
+    for await (const chunk of resize.input) {
+      text += new TextDecoder().decode(chunk);
+      for (const [size] of text.matchAll(flatJsonObject)) await input.send(channels.resize, size);
+      text = text.slice(text.lastIndexOf('}') + 1).slice(-maxPartialSizeLength);
+    }
   };
-  void drain(resize.input, sizes);
+  sendSizes().catch(() => {}); // the connection has closed
 }
 
 /** Forwards the command's output until it ends. */
@@ -99,5 +100,5 @@ async function deliver(streams: Map<string, SpdyStream>, command: ClusterStream,
     const status = { metadata: {}, status: 'Failure', message, reason: 'InternalError', code: 500 };
     await error?.write(errorPayload(protocol, Buffer.from(JSON.stringify(status))));
   }
-  command.end();
+  command.input.close();
 }

@@ -18,8 +18,10 @@ import {
   streamKind,
   type Upgrade,
 } from './cluster-stream.ts';
+import { sendHeartbeatsWhileStalled } from './heartbeat.ts';
 import { requestedPorts, serveChannelPorts, servePortForward } from './port-forward.ts';
 import { portForwardProtocol } from './spdy-gateway.ts';
+import { receiveChannels, sendOnChannel, serverOptions } from './websocket-channels.ts';
 
 /** A WebSocket close code. */
 const normalClosure = 1000;
@@ -35,9 +37,11 @@ function choose(target: string, offered: ReadonlySet<string>): string | undefine
   return supported.find((name) => offered.has(name));
 }
 
-const server = new WebSocketServer({
-  noServer: true,
-  handleProtocols: (offered, { url = '' }) => choose(url, offered) || false,
+/** The tunnel's name is no valid token, so `ws` would refuse it. The protocol is therefore negotiated without `ws`. */
+const negotiated = new WeakMap<IncomingMessage, string>();
+const server = new WebSocketServer(serverOptions).on('headers', (headers, message) => {
+  const protocol = negotiated.get(message);
+  if (protocol) headers.push(`Sec-WebSocket-Protocol: ${protocol}`);
 });
 
 /** Handles a WebSocket upgrade. Errors are returned as a Status over HTTP, before the upgrade. */
@@ -60,42 +64,45 @@ export async function serveWebSocket(message: IncomingMessage, upgrade: Upgrade)
   socket.once('close', () => disconnected.abort());
   const stream = await openClusterStream(upgrade, target, disconnected.signal);
   if (stream instanceof Response) return refuse(socket, stream);
-  const webSocket = await accept(message, upgrade);
-  webSocket.on('message', (data) => {
-    const bytes = data as Buffer;
-    if (bytes.length > 0) void stream.send(bytes[0] as number, bytes.subarray(1));
-  });
-  webSocket.on('close', () => {
-    disconnected.abort();
-    stream.end();
-  });
-  webSocket.on('error', () => webSocket.terminate());
-  return pump(stream, webSocket);
+  const webSocket = await accept(message, upgrade, protocol);
+  receiveChannels(webSocket, (channel, payload) => stream.input.send(channel, payload));
+  webSocket.on('close', () => disconnected.abort());
+  await pump(stream, webSocket, protocol);
+  stream.input.close();
 }
 
-const accept = (message: IncomingMessage, { socket, head }: Upgrade): Promise<WebSocket> =>
-  new Promise((resolve) => server.handleUpgrade(message, socket, head, resolve));
+async function accept(message: IncomingMessage, upgrade: Upgrade, protocol: string): Promise<WebSocket> {
+  const { socket, head } = upgrade;
+  delete message.headers['sec-websocket-protocol'];
+  negotiated.set(message, protocol);
+  const webSocket = await new Promise<WebSocket>((resolve) => server.handleUpgrade(message, socket, head, resolve));
+  webSocket.on('error', () => webSocket.terminate());
+  // kubectl disconnects after a minute without a pong. RFC 6455, 5.5.3 allows unsolicited ones.
+  sendHeartbeatsWhileStalled(upgrade, () => webSocket.pong());
+  return webSocket;
+}
 
 async function forwardPorts(message: IncomingMessage, upgrade: Upgrade, protocol: string): Promise<void> {
   const { target, socket } = upgrade;
   const refusal = await authorizePortForward(upgrade);
   if (refusal) return refuse(socket, refusal);
   if (protocol === tunnel) {
-    const webSocket = await accept(message, upgrade);
-    return servePortForward(upgrade, createWebSocketStream(webSocket));
+    const spdy = createWebSocketStream(await accept(message, upgrade, protocol)).on('error', () => {});
+    // By itself, the stream ends only after all its input has been read.
+    socket.once('close', () => spdy.destroy());
+    return servePortForward(upgrade, spdy);
   }
   const ports = requestedPorts(target);
   if (!ports) return refuse(socket, failure(400, 'BadRequest', 'query parameter "port" is required'));
-  return serveChannelPorts(upgrade, await accept(message, upgrade), ports);
+  return serveChannelPorts(upgrade, await accept(message, upgrade, protocol), ports);
 }
 
-async function pump({ frames }: ClusterStream, webSocket: WebSocket): Promise<void> {
-  const { protocol } = webSocket;
+async function pump({ frames }: ClusterStream, webSocket: WebSocket, protocol: string): Promise<void> {
   try {
     for await (const { channel, payload } of frames) {
       if (channel === channels.close && protocol !== newest) continue;
       const content = channel === channels.error ? errorPayload(protocol, payload) : payload;
-      webSocket.send(Buffer.concat([Uint8Array.of(channel), content]));
+      await sendOnChannel(webSocket, channel, content);
     }
     webSocket.close(normalClosure);
   } catch {

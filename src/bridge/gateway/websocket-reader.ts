@@ -7,6 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { linesOf } from '../../lib/async/lines.ts';
 import { failure, refuse, type Upgrade } from './cluster-stream.ts';
+import { serverOptions } from './websocket-channels.ts';
 
 /** A WebSocket close code. */
 const normalClosure = 1000;
@@ -14,7 +15,7 @@ const base64 = 'base64.binary.k8s.io';
 const readerProtocols = ['binary.k8s.io', base64];
 
 const server = new WebSocketServer({
-  noServer: true,
+  ...serverOptions,
   handleProtocols: (offered) => readerProtocols.find((name) => offered.has(name)) ?? false,
 });
 

@@ -4,8 +4,8 @@
 // Invariant: back pressure applies in both directions.
 
 import { WebSocket } from 'ws';
-import { ByteQueue } from '../../lib/async/byte-queue.ts';
-import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import { channelStreamType, channels, decodeFrames, FrameQueue } from '../../lib/http/channel-stream.ts';
+import { receiveChannels, sendOnChannel } from '../gateway/websocket-channels.ts';
 import { responseOf } from '../outbound/node-response.ts';
 import type { Credentials } from './exec-plugin.ts';
 import type { ClusterAccess } from './kubeconfig.ts';
@@ -31,13 +31,10 @@ export async function openRemoteStream(
     perMessageDeflate: false,
   });
 
-  const output = new ByteQueue();
-  socket.on('message', (data) => {
-    const bytes = data as Buffer;
+  const output = new FrameQueue();
+  receiveChannels(socket, async (channel, payload) => {
     // The server announces each channel with an empty message.
-    if (bytes.length < 2) return;
-    socket.pause();
-    void output.write(encodeFrame(bytes[0] as number, bytes.subarray(1))).then(() => socket.resume());
+    if (payload.length > 0) await output.send(channel, payload);
   });
   socket.once('close', () => output.close());
   const refusal = await new Promise<Response | undefined>((resolve, reject) => {
@@ -56,8 +53,6 @@ async function send(socket: WebSocket, body: ReadableStream<Uint8Array>): Promis
   for await (const { channel, payload } of decodeFrames(body)) {
     // Only v5 can close a single channel.
     if (channel === channels.close && socket.protocol !== newest) continue;
-    await new Promise<void>((resolve) =>
-      socket.send(Buffer.concat([Uint8Array.of(channel), payload]), () => resolve()),
-    );
+    await sendOnChannel(socket, channel, payload);
   }
 }

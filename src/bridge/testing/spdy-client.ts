@@ -1,6 +1,6 @@
 // A SPDY/3.1 test client that behaves like kubectl: opens streams with compressed headers and collects the replies.
 
-import type { Duplex } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import { constants, createDeflate, type Deflate } from 'node:zlib';
 import { headerDictionary } from '../gateway/spdy/dictionary.ts';
 import { type ControlFrame, controlFrame, dataFrames, FrameReader, fin, types } from '../gateway/spdy/frames.ts';
@@ -19,8 +19,6 @@ export class SpdyClient {
   readonly streams = new Map<number, ClientStream>();
   readonly pings: number[] = [];
   goAway: { lastId: number; status: number } | undefined;
-  /** Bytes acknowledged by the server, per stream. */
-  readonly taken = new Map<number, number>();
   closed = false;
   readonly #deflate: Deflate = createDeflate({ dictionary: headerDictionary });
   readonly #decoder = new HeaderDecoder();
@@ -28,12 +26,14 @@ export class SpdyClient {
 
   constructor(socket: Duplex) {
     this.socket = socket;
-    void this.#read();
+    // Unlike iterating over the socket, this lets a test pause it.
+    const chunks = socket.on('error', () => {}).pipe(new PassThrough());
+    void this.#read(chunks);
   }
 
-  async #read(): Promise<void> {
+  async #read(chunks: PassThrough): Promise<void> {
     const reader = new FrameReader();
-    for await (const chunk of this.socket)
+    for await (const chunk of chunks)
       for (const frame of reader.push(chunk as Buffer)) {
         if (frame.control) await this.#control(frame);
         else {
@@ -57,7 +57,6 @@ export class SpdyClient {
     } else if (type === types.rstStream && stream) stream.reset = view.getUint32(4);
     else if (type === types.ping) this.pings.push(id);
     else if (type === types.goAway) this.goAway = { lastId: id, status: view.getUint32(4) };
-    else if (type === types.windowUpdate) this.taken.set(id, (this.taken.get(id) ?? 0) + view.getUint32(4));
   }
 
   /** A header block in this client's zlib stream. */

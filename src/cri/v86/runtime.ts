@@ -31,7 +31,7 @@ import { inspectStorage } from './containers/inspect-storage.ts';
 import type { PackageAccess } from './containers/package-access.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { containerPortabilityWarnings } from './containers/portability.ts';
-import { asAttachment, asDuplex, asProcess, dialError, logLines } from './containers/process.ts';
+import { asAttachment, asConnection, asProcess, dialError, logLines } from './containers/process.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
 
 const { RuntimeError } = cri;
@@ -236,7 +236,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
         `failed to connect to localhost:${port} inside namespace "${podSandboxId}": ${dialError(error, '127.0.0.1', port)}`,
       );
     }
-    return asDuplex(stream);
+    return asConnection(stream);
   }
 
   inspectPod(podSandboxId: string): Promise<PodInspection> {

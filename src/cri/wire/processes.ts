@@ -1,9 +1,11 @@
 // Carries a process's streams as the frames of lib/http/channel-stream.ts, with one HTTP body per direction. The last
-// frame is the exit code, on channel 3. The client kills the process by closing that channel.
+// frame is the exit code, on channel 3. The client kills the process by cancelling the response, because a frame could be
+// stuck behind input that the process does not read.
 
+import { ByteQueue } from '../../lib/async/byte-queue.ts';
 import { chunksOf } from '../../lib/async/chunks.ts';
 import { killedExitCode } from '../../lib/exit-codes.ts';
-import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import { channels, decodeFrames, encodeFrame, FrameQueue } from '../../lib/http/channel-stream.ts';
 import type { Process } from '../runtime.ts';
 
 export { chunksOf };
@@ -14,58 +16,50 @@ export const pipe = () => new TransformStream<Uint8Array, Uint8Array>({}, queuin
 
 /** The server side: consumes the client's frames and returns the output frames. */
 export function serveProcess(process: Process, input: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
-  const { readable, writable } = pipe();
-  const out = writable.getWriter();
+  const output = new FrameQueue(() => process.kill());
   const stdin = process.stdin.getWriter();
   const receive = async () => {
     for await (const { channel, payload } of decodeFrames(input)) {
       if (channel === channels.stdin) await stdin.write(payload);
       else if (channel === channels.resize) process.resize(...(JSON.parse(text(payload)) as [number, number]));
-      // The remaining frames are close frames, whose payload is the channel to close.
-      else if (payload[0] === channels.stdin) await stdin.close();
-      else process.kill();
+      else if (channel === channels.close) await stdin.close();
     }
   };
   // If the client disconnects, the output has no reader.
   receive().catch(() => process.kill());
-  const forward = async (stream: ReadableStream<Uint8Array>, channel: number) => {
-    for await (const chunk of chunksOf(stream)) await out.write(encodeFrame(channel, chunk));
-  };
   const sendOutput = async () => {
-    await Promise.all([forward(process.stdout, channels.stdout), forward(process.stderr, channels.stderr)]);
-    await out.write(encodeFrame(channels.error, String(await process.exited)));
-    await out.close();
+    const outputs = [output.sendAll(channels.stdout, process.stdout), output.sendAll(channels.stderr, process.stderr)];
+    await Promise.all(outputs);
+    await output.send(channels.error, String(await process.exited));
   };
-  sendOutput().catch(() => process.kill());
-  return readable;
+  void sendOutput()
+    .catch(() => process.kill())
+    .then(() => output.close());
+  return output.readable;
 }
 
 /** The client side. `input` receives the frames for the process. */
 export function remoteProcess(input: WritableStream<Uint8Array>, output: ReadableStream<Uint8Array>): Process {
   const out = input.getWriter();
   const send = (channel: number, payload: Uint8Array | string) => out.write(encodeFrame(channel, payload));
-  const stdout = pipe();
-  const stderr = pipe();
-  const writers = new Map([
-    [channels.stdout, stdout.writable.getWriter()],
-    [channels.stderr, stderr.writable.getWriter()],
-  ] as [number, WritableStreamDefaultWriter<Uint8Array>][]);
+  const stdout = new ByteQueue();
+  const stderr = new ByteQueue();
+  const killed = new AbortController();
+  const closeOutputs = () => {
+    stdout.close();
+    stderr.close();
+  };
   const receive = async (): Promise<number> => {
     let code = killedExitCode;
     try {
-      for await (const { channel, payload } of decodeFrames(output)) {
+      for await (const { channel, payload } of decodeFrames(output, killed.signal)) {
         if (channel === channels.error) code = Number(text(payload));
-        // Ignore a reader that has cancelled.
-        else
-          await writers
-            .get(channel)
-            ?.write(payload)
-            .catch(() => {});
+        else await (channel === channels.stderr ? stderr : stdout).write(payload);
       }
     } catch {
       // the connection broke
     }
-    for (const writer of writers.values()) writer.close().catch(() => {});
+    closeOutputs();
     out.close().catch(() => {});
     return code;
   };
@@ -76,9 +70,12 @@ export function remoteProcess(input: WritableStream<Uint8Array>, output: Readabl
     }),
     stdout: stdout.readable,
     stderr: stderr.readable,
-    // Both fail once the process has ended.
+    // It fails once the process has ended.
     resize: (columns, rows) => void send(channels.resize, JSON.stringify([columns, rows])).catch(() => {}),
-    kill: () => void send(channels.close, new Uint8Array([channels.error])).catch(() => {}),
+    kill() {
+      killed.abort();
+      closeOutputs();
+    },
     exited: receive(),
   };
 }

@@ -1,11 +1,12 @@
 // Streams processes and connections as channel frames (lib/http/channel-stream.ts) in request and response bodies.
 // Invariants: channel 3 carries exactly one metav1.Status, last; a client disconnect kills the process and closes the
-// connection.
+// connection, even under back pressure.
 
 import type { Process } from '../../cri/runtime.ts';
+import { onAbort } from '../../lib/async/on-abort.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { killedExitCode } from '../../lib/exit-codes.ts';
-import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import { channelStreamType, channels, decodeFrames, FrameQueue } from '../../lib/http/channel-stream.ts';
 import type { Duplex } from '../../lib/socket.ts';
 
 export interface StreamOptions {
@@ -15,22 +16,22 @@ export interface StreamOptions {
 }
 
 export function streamProcess(process: Process, request: Request, options: StreamOptions): Response {
-  const { body, send, close } = frameBody(() => process.kill());
+  const output = new FrameQueue(() => process.kill());
   request.signal.addEventListener('abort', () => process.kill(), { once: true });
   // A TTY has one output stream, so the runtime's own messages also go to stdout.
   const outputs = [
-    pump(process.stdout, channels.stdout, send),
-    pump(process.stderr, options.tty ? channels.stdout : channels.stderr, send),
+    output.sendAll(channels.stdout, process.stdout),
+    output.sendAll(options.tty ? channels.stdout : channels.stderr, process.stderr),
   ];
   // Input fails once the client or the process has gone.
   if (request.body) void feed(request.body, process, options).catch(() => {});
   void (async () => {
     const code = await process.exited.catch(() => killedExitCode);
     await Promise.all(outputs);
-    send(encodeFrame(channels.error, JSON.stringify(exitStatus(code, options.command))));
-    close();
+    await output.send(channels.error, JSON.stringify(exitStatus(code, options.command)));
+    output.close();
   })();
-  return frameResponse(body);
+  return frameResponse(output);
 }
 
 async function feed(body: ReadableStream<Uint8Array>, process: Process, options: StreamOptions): Promise<void> {
@@ -80,19 +81,19 @@ export async function streamDuplex(
   { reportReset = false } = {},
 ): Promise<Response> {
   const ending = new AbortController();
-  const { body, send, close } = frameBody(() => ending.abort());
+  const output = new FrameQueue(() => ending.abort());
   request.signal.addEventListener('abort', () => ending.abort(), { once: true });
   let duplex: Duplex;
   try {
     duplex = await connect();
   } catch (error) {
-    send(failureFrame(messageOf(error)));
-    close();
-    return frameResponse(body);
+    await sendFailure(output, messageOf(error));
+    output.close();
+    return frameResponse(output);
   }
-  const reading = pump(duplex.readable, channels.stdout, send, ending.signal);
+  const reading = output.sendAll(channels.stdout, duplex.readable, ending.signal);
   const writer = duplex.writable.getWriter();
-  ending.signal.addEventListener('abort', () => void writer.abort().catch(() => {}), { once: true });
+  onAbort(ending.signal, () => void writer.abort().catch(() => {}));
   const inbound = request.body;
   void (async () => {
     if (!inbound) return;
@@ -105,63 +106,19 @@ export async function streamDuplex(
       await writer.close();
     }
   })().catch(() => {}); // `reading` reports a broken connection
-  void reading.then((complete) => {
-    if (!complete && reportReset) send(failureFrame('read: connection reset by peer'));
-    else send(encodeFrame(channels.close, new Uint8Array([channels.stdout])));
-    close();
+  void reading.then(async (complete) => {
+    if (!complete && reportReset) await sendFailure(output, 'read: connection reset by peer');
+    else await output.closeChannel(channels.stdout);
+    output.close();
   });
-  return frameResponse(body);
+  return frameResponse(output);
 }
 
-function failureFrame(message: string): Uint8Array {
+function sendFailure(output: FrameQueue, message: string): Promise<void> {
   const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason: 'InternalError' };
-  return encodeFrame(channels.error, JSON.stringify({ ...status, code: 500, message }));
+  return output.send(channels.error, JSON.stringify({ ...status, code: 500, message }));
 }
 
-function frameBody(onCancel: () => void) {
-  let controller: ReadableStreamDefaultController<Uint8Array> | undefined;
-  let open = true;
-  const body = new ReadableStream<Uint8Array>({
-    start(c) {
-      controller = c;
-    },
-    cancel() {
-      open = false;
-      onCancel();
-    },
-  });
-  return {
-    body,
-    send(frame: Uint8Array) {
-      if (open) controller?.enqueue(frame);
-    },
-    close() {
-      if (open) controller?.close();
-      open = false;
-    },
-  };
-}
-
-function frameResponse(body: ReadableStream<Uint8Array>): Response {
-  return new Response(body, { headers: { 'Content-Type': channelStreamType } });
-}
-
-/** Resolves with false if the stream fails. */
-async function pump(
-  stream: ReadableStream<Uint8Array>,
-  channel: number,
-  send: (frame: Uint8Array) => void,
-  signal?: AbortSignal,
-): Promise<boolean> {
-  const reader = stream.getReader();
-  signal?.addEventListener('abort', () => void reader.cancel().catch(() => {}), { once: true });
-  try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) return true;
-      send(encodeFrame(channel, value));
-    }
-  } catch {
-    return false;
-  }
+function frameResponse({ readable }: FrameQueue): Response {
+  return new Response(readable, { headers: { 'Content-Type': channelStreamType } });
 }

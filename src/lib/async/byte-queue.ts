@@ -9,24 +9,31 @@ export class ByteQueue {
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
   #waiting: (() => void)[] = [];
 
-  constructor() {
+  /** `onCancel` is called if the reader cancels the stream. */
+  constructor(onCancel?: () => void) {
     this.readable = new ReadableStream<Uint8Array>(
       {
         start: (controller) => {
           this.#controller = controller;
         },
         pull: () => this.#wake(),
-        cancel: () => this.#finish(),
+        cancel: () => {
+          this.#finish();
+          onCancel?.();
+        },
       },
       new ByteLengthQueuingStrategy({ highWaterMark: maxQueuedBytes }),
     );
   }
 
+  get isFull(): boolean {
+    return (this.#controller?.desiredSize ?? 1) <= 0;
+  }
+
   /** Resolves when there is room for more. */
   async write(bytes: Uint8Array): Promise<void> {
     this.#controller?.enqueue(bytes);
-    if (this.#controller && (this.#controller.desiredSize ?? 0) <= 0)
-      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (this.isFull) await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
   /** Ends the stream after the queued bytes. */

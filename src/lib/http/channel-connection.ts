@@ -1,13 +1,12 @@
 // A TCP connection carried by a channel stream, as served by the kubelet's /dial and the API server's proxy.
 
-import { ByteQueue } from '../async/byte-queue.ts';
-import { channelStreamType, channels, decodeFrames, encodeFrame } from './channel-stream.ts';
+import { channelStreamType, channels, decodeFrames, FrameQueue } from './channel-stream.ts';
 
 /** `send` makes the request. A failure to connect from the node shows as an error on the first read. */
 export async function openChannelConnection(
   send: (init: RequestInit & { signal: AbortSignal }) => Promise<Response>,
 ): Promise<ReadableWritablePair<Uint8Array, Uint8Array>> {
-  const upload = new ByteQueue();
+  const upload = new FrameQueue();
   const closing = new AbortController();
   const close = () => {
     closing.abort();
@@ -44,7 +43,7 @@ export async function openChannelConnection(
       { highWaterMark: 0 },
     ),
     writable: new WritableStream({
-      write: (bytes) => upload.write(encodeFrame(channels.stdin, bytes)),
+      write: (bytes) => upload.send(channels.stdin, bytes),
       close: () => upload.close(),
       abort: close,
     }),

@@ -7,9 +7,13 @@
 // metav1.Status), 4 resize ({"Width":80,"Height":24}), 255 close (the payload is the channel to close). Port-forward
 // uses one request per port, with 0 in, 1 out and 3 error. Under Node.js, a gateway converts between frames and
 // v5.channel.k8s.io WebSocket messages.
+//
+// Invariant: every hop reads with decodeFrames and awaits its writes to a FrameQueue, so back pressure reaches the
+// source. A stalled body therefore delays its own end, and a disconnect must be signalled by cancelling or aborting.
 
+import { ByteQueue } from '../async/byte-queue.ts';
 import { chunksOf } from '../async/chunks.ts';
-import { concat } from '../encoding/bytes.ts';
+import { FrameSplitter } from '../encoding/frame-splitter.ts';
 
 export const channelStreamType = 'application/vnd.drydock.channel-stream';
 
@@ -32,17 +36,33 @@ export function encodeFrame(channel: number, payload: Uint8Array | string): Uint
   return out;
 }
 
-/** Splits a byte stream into frames, regardless of its chunking. Throws on a truncated last frame. */
-export async function* decodeFrames(body: ReadableStream<Uint8Array>): AsyncGenerator<Frame> {
-  let buffer = new Uint8Array(0);
-  for await (const chunk of chunksOf(body)) {
-    buffer = concat([buffer, chunk]);
-    while (buffer.length >= headerBytes) {
-      const length = new DataView(buffer.buffer, buffer.byteOffset).getUint32(0);
-      if (buffer.length < headerBytes + length) break;
-      yield { channel: buffer[channelOffset] as number, payload: buffer.slice(headerBytes, headerBytes + length) };
-      buffer = buffer.subarray(headerBytes + length);
+/** The sending end of a channel stream. */
+export class FrameQueue extends ByteQueue {
+  /** Resolves when there is room for more. */
+  send(channel: number, payload: Uint8Array | string): Promise<void> {
+    return this.write(encodeFrame(channel, payload));
+  }
+
+  /** Signals the end of one channel. */
+  closeChannel(channel: number): Promise<void> {
+    return this.send(channels.close, Uint8Array.of(channel));
+  }
+
+  /** Sends all of `source`, which `signal` cancels. Resolves with false if the source fails. */
+  async sendAll(channel: number, source: ReadableStream<Uint8Array>, signal?: AbortSignal): Promise<boolean> {
+    try {
+      for await (const chunk of chunksOf(source, signal)) await this.send(channel, chunk);
+      return true;
+    } catch {
+      return false;
     }
   }
-  if (buffer.length > 0) throw new TypeError('channel stream ended inside a frame');
+}
+
+/** Splits a byte stream into frames, until `signal` cancels it. Throws on a truncated last frame. */
+export async function* decodeFrames(body: ReadableStream<Uint8Array>, signal?: AbortSignal): AsyncGenerator<Frame> {
+  const splitter = new FrameSplitter(headerBytes, (header) => header.getUint32(0));
+  for await (const chunk of chunksOf(body, signal))
+    for (const { header, payload } of splitter.push(chunk)) yield { channel: header.getUint8(channelOffset), payload };
+  if (splitter.isInsideFrame) throw new TypeError('channel stream ended inside a frame');
 }

@@ -2,7 +2,7 @@
 //
 // Invariants: frames are handled in order; reading pauses while a stream's ByteQueue is full, which applies TCP back
 // pressure; closed and reset streams are released; after a disconnect all inputs end or fail, and writes are ignored.
-// As upstream, the client's flow-control windows are ignored, because clients never update them.
+// As upstream, there are no flow-control windows, because clients neither update nor obey them.
 
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
@@ -31,6 +31,8 @@ export interface SpdyStream {
   readonly headers: SpdyHeaders;
   /** Data from the client. Fails if the client resets the stream or disconnects. */
   readonly input: ReadableStream<Uint8Array>;
+  /** Aborted when the client resets the stream or disconnects, even after it has ended its input. */
+  readonly gone: AbortSignal;
   /** Resolves when more may be written. */
   write(bytes: Uint8Array): Promise<void>;
   /** Half-closes the stream. */
@@ -41,6 +43,7 @@ class ServedStream implements SpdyStream {
   readonly id: number;
   readonly headers: SpdyHeaders;
   readonly #inbound = new ByteQueue();
+  readonly #gone = new AbortController();
   readonly #send: (bytes: Uint8Array) => Promise<void>;
   readonly #onEnded: () => void;
   #remoteOpen = true;
@@ -55,6 +58,10 @@ class ServedStream implements SpdyStream {
 
   get input(): ReadableStream<Uint8Array> {
     return this.#inbound.readable;
+  }
+
+  get gone(): AbortSignal {
+    return this.#gone.signal;
   }
 
   async write(bytes: Uint8Array): Promise<void> {
@@ -72,10 +79,7 @@ class ServedStream implements SpdyStream {
   /** Queues data from the client. Resolves when the queue has room. */
   async take(payload: Uint8Array, last: boolean): Promise<void> {
     if (!this.#remoteOpen) return;
-    if (payload.length > 0) {
-      await this.#inbound.write(payload);
-      void this.#send(controlFrame(types.windowUpdate, noFlags, this.id, payload.length));
-    }
+    if (payload.length > 0) await this.#inbound.write(payload);
     if (!last) return;
     this.#remoteOpen = false;
     this.#inbound.close();
@@ -87,6 +91,7 @@ class ServedStream implements SpdyStream {
     this.#localOpen = false;
     if (this.#remoteOpen) this.#inbound.fail(reason);
     this.#remoteOpen = false;
+    this.#gone.abort();
   }
 }
 
@@ -131,6 +136,12 @@ export class SpdyConnection {
     } finally {
       this.#tearDown();
     }
+  }
+
+  /** Sends a frame without effect. A ping would block the client's frame worker on a reply that it cannot write. */
+  heartbeat(): void {
+    const entryCount = 0;
+    void this.#send(controlFrame(types.settings, noFlags, entryCount));
   }
 
   /** Ends the connection after what has been written. */

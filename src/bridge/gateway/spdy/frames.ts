@@ -2,6 +2,7 @@
 //
 // Invariant: each frame is emitted once, complete and in order, however the input is chunked.
 
+import { FrameSplitter } from '../../../lib/encoding/frame-splitter.ts';
 import { uint32 } from './headers.ts';
 
 const version = 3;
@@ -19,7 +20,6 @@ export const types = {
   ping: 6,
   goAway: 7,
   headers: 8,
-  windowUpdate: 9,
 } as const;
 
 /** Marks the sender's last frame on a stream. */
@@ -68,29 +68,13 @@ export function* dataFrames(id: number, payload: Uint8Array, flags = 0): Generat
 
 /** Splits a byte stream into frames. */
 export class FrameReader {
-  #chunks: Uint8Array[] = [];
-  #size = 0;
-  /** Bytes required for the current frame. */
-  #needed = headerBytes;
+  readonly #splitter = new FrameSplitter(headerBytes, (header) => header.getUint32(4) & maxPayloadBytes);
 
   /** Returns the frames that this chunk completes. Throws a TypeError for a control frame of another SPDY version. */
   *push(chunk: Uint8Array): Generator<ControlFrame | DataFrame> {
-    this.#chunks.push(chunk);
-    this.#size += chunk.length;
-    while (this.#size >= this.#needed) {
-      const bytes = this.#chunks.length === 1 ? (this.#chunks[0] as Uint8Array) : Buffer.concat(this.#chunks);
-      this.#chunks = [bytes];
-      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-      const end = headerBytes + (view.getUint32(4) & maxPayloadBytes);
-      this.#needed = end;
-      if (this.#size < end) return;
-      const rest = bytes.subarray(end);
-      this.#chunks = [rest];
-      this.#size = rest.length;
-      this.#needed = headerBytes;
-      const first = view.getUint32(0);
-      const flags = view.getUint8(4);
-      const payload = bytes.subarray(headerBytes, end);
+    for (const { header, payload } of this.#splitter.push(chunk)) {
+      const first = header.getUint32(0);
+      const flags = header.getUint8(4);
       const isControl = first >>> 31 === 1;
       if (!isControl) yield { control: false, id: first, flags, payload };
       else {

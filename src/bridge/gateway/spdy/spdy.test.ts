@@ -140,7 +140,6 @@ describe('a connection', () => {
     await streams[1]?.write(Buffer.from('too late'));
     await vi.waitFor(() => expect(client.stream(b).ended).toBe(true), 30_000);
     expect(client.stream(b)).toMatchObject({ text: 'answer', replied: true, reset: undefined });
-    expect(client.taken.get(a)).toBe(7);
   });
 
   test('replies to pings, but not to ping replies', async () => {
@@ -213,14 +212,5 @@ describe('a connection', () => {
     await vi.waitFor(() => expect(connection.gone.aborted).toBe(true), 30_000);
     await expect(textOf((streams[0] as SpdyStream).input)).rejects.toThrow('closed');
     await streams[0]?.write(Buffer.from('into the void'));
-  });
-
-  test("stops reading while a stream's queue is full", async () => {
-    const { client, streams } = connect();
-    const id = await client.open({});
-    for (let i = 0; i < 40; i++) client.send(id, 'x'.repeat(100_000), i === 39 ? fin : 0);
-    await vi.waitFor(() => expect(client.taken.get(id)).toBeGreaterThanOrEqual(1_000_000), 30_000);
-    expect(client.taken.get(id)).toBeLessThan(1_300_000);
-    expect(await textOf((streams[0] as SpdyStream).input)).toHaveLength(4_000_000);
   });
 });

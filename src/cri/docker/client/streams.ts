@@ -2,76 +2,89 @@
 // 3 zeros, u32 length, bytes); with one it sends raw bytes.
 
 import type { Socket } from 'node:net';
-import { PassThrough, Readable } from 'node:stream';
+import { type Clock, every } from '../../../env/clock.ts';
+import { ByteQueue } from '../../../lib/async/byte-queue.ts';
 import { drained } from '../../../lib/async/drained.ts';
+import { FrameSplitter } from '../../../lib/encoding/frame-splitter.ts';
 
 const headerBytes = 8;
 const lengthOffset = 4;
 const stderrStream = 2;
+const exitPollMs = 200;
+/** More than the pipes and buffers between a process and us can hold. */
+const maxTailBytes = 16 * 2 ** 20;
 
 export interface OutputFrame {
   stream: 'stdout' | 'stderr';
+  /** Never a Node Buffer, whose `slice` shares memory instead of copying. */
   bytes: Uint8Array;
 }
 
 /** Demultiplexes a connection without a TTY. A truncated last frame is dropped. */
 export async function* outputFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
-  let parts: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of source) {
-    parts.push(chunk);
-    size += chunk.length;
-    if (size < headerBytes) continue;
-    let rest = parts.length === 1 ? chunk : Buffer.concat(parts, size);
-    while (rest.length >= headerBytes) {
-      const end = headerBytes + rest.readUInt32BE(lengthOffset);
-      if (rest.length < end) break;
-      yield {
-        stream: rest[0] === stderrStream ? 'stderr' : 'stdout',
-        bytes: plainBytes(rest.subarray(headerBytes, end)),
-      };
-      rest = rest.subarray(end);
-    }
-    parts = rest.length > 0 ? [rest] : [];
-    size = rest.length;
-  }
+  const splitter = new FrameSplitter(headerBytes, (header) => header.getUint32(lengthOffset));
+  for await (const chunk of source)
+    for (const { header, payload } of splitter.push(chunk))
+      yield { stream: header.getUint8(0) === stderrStream ? 'stderr' : 'stdout', bytes: payload };
 }
 
-/** Copies the bytes into a plain Uint8Array, because `slice` on a Node Buffer shares memory instead of copying. */
-const plainBytes = (buffer: Buffer) => new Uint8Array(buffer);
+async function* ttyFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
+  for await (const bytes of source) yield { stream: 'stdout', bytes: new Uint8Array(bytes) };
+}
 
-/** Both outputs of a process; `ended` resolves when the engine has closed the connection. */
-export function splitOutput(socket: Socket, tty: boolean) {
-  const outputs = { stdout: new PassThrough(bufferOptions), stderr: new PassThrough(bufferOptions) };
-  for (const output of Object.values(outputs)) output.on('error', () => {});
+interface OutputOptions {
+  tty: boolean;
+  clock: Clock;
+  /** Polled while the output is stalled. Never rejects. */
+  hasExited(): Promise<boolean>;
+}
+
+/**
+ * Both outputs of a process; `ended` resolves when the engine has closed the connection, or after `close`.
+ * The engine discards the output that is still in its pipes 2 s after the process has exited. So from the exit on, the
+ * rest is queued even if nobody reads it.
+ */
+export function splitOutput(socket: Socket, { tty, clock, hasExited }: OutputOptions) {
+  const outputs = { stdout: new ByteQueue(), stderr: new ByteQueue() };
+  /** How many more bytes may be queued without waiting for the reader. Undefined until the process has exited. */
+  let allowance: number | undefined;
+  const roomOrExit = async (room: Promise<void>) => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    void room.then(resolve);
+    const cancel = every(clock, exitPollMs, async () => {
+      if (!(await hasExited())) return;
+      allowance ??= maxTailBytes;
+      resolve();
+    });
+    await promise.finally(cancel);
+  };
+  const close = () => {
+    socket.destroy();
+    outputs.stdout.close();
+    outputs.stderr.close();
+  };
   const pump = async () => {
     try {
       for await (const { stream, bytes } of tty ? ttyFrames(socket) : outputFrames(socket)) {
-        const output = outputs[stream];
-        if (!output.destroyed && !output.write(bytes)) await drained(output);
+        const room = outputs[stream].write(bytes);
+        if (!outputs[stream].isFull) continue;
+        if (allowance === undefined) await roomOrExit(room);
+        else if (allowance > 0) allowance -= bytes.length;
+        else await room;
       }
     } catch {
       // The engine disconnected: end with the output received so far.
     }
-    outputs.stdout.end();
-    outputs.stderr.end();
+    close();
   };
-  return { stdout: webStream(outputs.stdout), stderr: webStream(outputs.stderr), ended: pump() };
+  return { stdout: outputs.stdout.readable, stderr: outputs.stderr.readable, ended: pump(), close };
 }
-
-const bufferOptions = { highWaterMark: 256 * 1024 };
-
-async function* ttyFrames(source: AsyncIterable<Buffer>): AsyncGenerator<OutputFrame> {
-  for await (const bytes of source) yield { stream: 'stdout', bytes: plainBytes(bytes) };
-}
-
-const webStream = (stream: Readable) => Readable.toWeb(stream) as unknown as ReadableStream<Uint8Array>;
 
 /** Closing it ends the process's input and leaves its output open. */
 export function inputOf(socket: Socket): WritableStream<Uint8Array> {
   return new WritableStream<Uint8Array>({
     write: async (bytes) => {
-      if (!socket.destroyed && !socket.write(bytes)) await drained(socket);
+      if (socket.writable && !socket.write(bytes)) await drained(socket);
     },
     close: () => void socket.end(),
     abort: () => void socket.end(),

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { Readable } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import type { LogLine, LogOptions } from '../../runtime.ts';
 import { followToEnd, logLines } from './logs.ts';
@@ -15,6 +15,13 @@ test("a terminal's log has a record for each part of a long line, and for an unf
     [first, 'ng line\r\n'],
     [second, '$ '],
   ]);
+});
+
+test("a terminal's line that never ends is not held back", async () => {
+  const chunks = new PassThrough();
+  const lines = logLines(chunks as Readable as IncomingMessage, true);
+  chunks.write('2026-01-01T00:00:01Z one2026-01-01T00:00:01Z two');
+  expect(new TextDecoder().decode((await lines.next()).value.content)).toBe('one');
 });
 
 test.each([

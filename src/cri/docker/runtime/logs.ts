@@ -68,13 +68,21 @@ export async function* logLines(response: IncomingMessage, tty: boolean): AsyncG
       yield* partsOf(rest.subarray(0, end + 1));
       rest = rest.subarray(end + 1);
     }
+    // A line may never end, so only its last part is kept.
+    const lastPart = rest.lastIndexOf(stampOf(rest));
+    if (lastPart <= 0 || !rest.includes(space)) continue;
+    yield* partsOf(rest.subarray(0, lastPart));
+    rest = rest.subarray(lastPart);
   }
   yield* partsOf(rest);
 }
 
+/** With the space after it. Empty if it is incomplete. */
+const stampOf = (bytes: Buffer) => bytes.subarray(0, bytes.indexOf(space) + 1);
+
 /** A terminal's log has no frames, but the parts of a long line all begin with the same timestamp. */
 function* partsOf(bytes: Buffer): Generator<LogLine> {
-  const stamp = bytes.subarray(0, bytes.indexOf(space) + 1);
+  const stamp = stampOf(bytes);
   for (let at = 0; stamp.length > 0 && at < bytes.length;) {
     const next = bytes.indexOf(stamp, at + stamp.length);
     const end = next < 0 ? bytes.length : next;

@@ -44,8 +44,9 @@ export class DockerProcesses {
       },
     });
     const socket = await this.docker.takeOver(`/exec/${Id}/start`, { body: { Detach: false, Tty: tty }, timeout: 0 });
-    const output = splitOutput(socket, tty);
-    const state = await this.waitForStart(Id);
+    const started = this.waitForStart(Id);
+    const output = this.outputOf(socket, tty, async () => (await started).Pid);
+    const state = await started;
     if (state.Pid === 0) {
       const message = new TextDecoder().decode(await collect(output.stdout)).trim();
       throw new RuntimeError('Internal', `failed to exec in container: failed to start exec: ${message || 'unknown'}`);
@@ -58,11 +59,11 @@ export class DockerProcesses {
       resize: (columns, rows) => void this.resize(`/exec/${Id}`, columns, rows),
       kill: () => {
         wasKilled = true;
-        void this.kill(state.Pid)
+        void this.kill(Id)
           .catch(() => {}) // the process dies with its engine anyway
-          .finally(() => socket.destroy());
+          .finally(output.close);
       },
-      exited: output.ended.then(async () => (wasKilled ? killedExitCode : await this.exitCode(Id, socket))),
+      exited: output.ended.then(async () => (wasKilled ? killedExitCode : await this.exitCode(Id))),
     };
   }
 
@@ -87,19 +88,33 @@ export class DockerProcesses {
     return { stdout, stderr, exitCode };
   }
 
-  async attach(containerId: string, { stdin, tty }: { stdin: boolean; tty: boolean }): Promise<Process> {
+  /** `pid` is that of the container's main process. */
+  async attach(
+    containerId: string,
+    { stdin, tty, pid }: { stdin: boolean; tty: boolean; pid: number },
+  ): Promise<Process> {
     const query = { stream: true, stdin, stdout: true, stderr: true };
     const socket = await this.docker.takeOver(`/containers/${containerId}/attach`, { query, timeout: 0 });
-    const output = splitOutput(socket, tty);
+    const output = this.outputOf(socket, tty, async () => pid);
     return {
       stdin: inputOf(socket),
       stdout: output.stdout,
       stderr: output.stderr,
       resize: (columns, rows) => void this.resize(`/containers/${containerId}`, columns, rows),
-      kill: () => void socket.destroy(),
+      kill: output.close,
       // As in containerd, an attach exits with 0 regardless of the container's exit code.
       exited: output.ended.then(() => 0),
     };
+  }
+
+  private outputOf(socket: Socket, tty: boolean, pid: () => Promise<number>) {
+    // The engine does not answer queries about an exiting process until it has discarded the output.
+    const isGone = async () => {
+      const { agent } = await this.host.node();
+      const [stat] = await agent.read([`/proc/${await pid()}/stat`]);
+      return stat === undefined;
+    };
+    return splitOutput(socket, { tty, clock: this.clock, hasExited: () => isGone().catch(() => false) });
   }
 
   private async resize(path: string, columns: number, rows: number): Promise<void> {
@@ -107,9 +122,12 @@ export class DockerProcesses {
     await this.docker.json('POST', `${path}/resize`, { query: { w: columns, h: rows } }).catch(() => {});
   }
 
-  private async kill(pid: number): Promise<void> {
+  private async kill(id: string): Promise<void> {
+    // Its output can outlast the process, whose PID may then be another's.
+    const { Running, Pid } = await this.state(id);
+    if (!Running) return;
     const { agent } = await this.host.node();
-    await agent.batch(['kill', String(pid), SIGKILL]);
+    await agent.batch(['kill', String(Pid), SIGKILL]);
   }
 
   private state(id: string): Promise<ExecState> {
@@ -126,8 +144,7 @@ export class DockerProcesses {
   }
 
   /** The engine closes the connection a moment before it knows the code. */
-  private async exitCode(id: string, socket: Socket): Promise<number> {
-    socket.destroy();
+  private async exitCode(id: string): Promise<number> {
     for (let wait = 1; ; wait = Math.min(maxExitPollMs, wait * 2)) {
       const { Running, ExitCode } = await this.state(id);
       if (!Running && ExitCode !== null) return ExitCode;

@@ -252,8 +252,8 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
   }
 
   async attach(containerId: string, { stdin }: { stdin: boolean; tty: boolean }): Promise<cri.Process> {
-    const { Config } = await this.containers.getRunning(containerId);
-    return this.processes.attach(containerId, { stdin, tty: Config.Tty });
+    const { Config, State } = await this.containers.getRunning(containerId);
+    return this.processes.attach(containerId, { stdin, tty: Config.Tty, pid: State.Pid });
   }
 
   async portForward(podSandboxId: string, port: number): Promise<Duplex> {

@@ -68,6 +68,13 @@ export function asDuplex(stream: AgentStream): Duplex {
   return { readable: stream.stdout, writable: sink(stream) };
 }
 
+/** An outgoing TCP connection. Cancelling its output closes the socket, or a peer that sends endlessly never stops. */
+export function asConnection(stream: AgentStream): Duplex {
+  stream.batchCredit = true;
+  stream.onOutputCancelled = () => stream.control('release');
+  return asDuplex(stream);
+}
+
 /** Why a TCP connection failed, as Go's net package words it: "dial tcp 10.244.1.5:80: connect: connection refused". */
 export function dialError(error: unknown, host: string, port: number): string {
   const messages: Record<number, string> = {
@@ -89,7 +96,7 @@ export async function dial(agent: Agent, host: string, port: number, where: read
   } catch (error) {
     throw new RuntimeError('Unavailable', dialError(error, host, port));
   }
-  return asDuplex(stream);
+  return asConnection(stream);
 }
 
 type TcpProbe = ProbeTimeout & { host: string; port: number };
