@@ -53,6 +53,16 @@ export function newNode(options: KubeletOptions, facts: NodeFacts): Node {
   };
 }
 
+/** The keys of the labels that the kubelet has set, and that nobody has changed since. */
+export function labelsSetByKubelet({ metadata }: Node): string[] {
+  return (metadata.managedFields ?? [])
+    .filter(({ manager }) => manager === 'kubelet')
+    .map(({ fieldsV1 }) => fieldsV1 as { 'f:metadata'?: { 'f:labels'?: object } } | undefined)
+    .flatMap((fields) => Object.keys(fields?.['f:metadata']?.['f:labels'] ?? {}))
+    .filter((key) => key.startsWith('f:'))
+    .map((key) => key.slice('f:'.length));
+}
+
 export function nodeStatus(options: KubeletOptions, facts: NodeFacts, before: NodeStatus | undefined): NodeStatus {
   const { info } = facts;
   const { cpu = 0, memoryBytes = 0 } = options.systemReserved ?? {};

@@ -4,6 +4,7 @@
 // five minutes; the first interval after a change has up to 50% jitter, so that nodes do not report in lockstep; errors
 // never stop the loop.
 
+import { isDockerNode } from '../../api/docker-nodes.ts';
 import type { Lease, Node, NodeStatus } from '../../api/generated/types.ts';
 import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
 import { formatMicroTime } from '../../api/time.ts';
@@ -17,7 +18,7 @@ import { heartbeatClock } from '../../env/heartbeat.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { KubeletOptions } from '../config.ts';
 import { jsonEqual } from '../status/json-equal.ts';
-import { type NodeFacts, newNode, nodeStatus, turnsOf } from './node-object.ts';
+import { labelsSetByKubelet, type NodeFacts, newNode, nodeStatus, turnsOf } from './node-object.ts';
 
 export interface NodeStatusOptions {
   env: Env;
@@ -174,8 +175,11 @@ export class NodeStatusManager {
     const { client, kubelet, signal } = this.options;
     const current = await client.get(nodes, { name: kubelet.nodeName }, { signal });
     // A hollow node becomes a Linux node once the node image is built, and can take a Docker node's name.
+    // A Docker node's configured labels change with `drydock up --config`.
+    const removable = [hollowNodeLabel, storageLabel, ...(isDockerNode(wanted) ? labelsSetByKubelet(current) : [])];
+    const removals = Object.fromEntries(removable.map((key) => [key, null]));
     const labels = Object.fromEntries(
-      Object.entries({ [hollowNodeLabel]: null, [storageLabel]: null, ...wanted.metadata.labels }).filter(
+      Object.entries({ ...removals, ...wanted.metadata.labels }).filter(
         ([key, value]) => (current.metadata.labels?.[key] ?? null) !== value,
       ),
     );

@@ -176,7 +176,7 @@ export function decodeKindConfig(text: string): KindCluster {
   const config = cluster.decode(document.contents, source);
   if (config.apiVersion !== apiVersion)
     throw new Error(`unknown apiVersion: ${config.apiVersion || '""'}. Expected kind's ${apiVersion}`);
-  if (config.kind !== 'Cluster') throw new Error(`unknown kind ${config.kind} for apiVersion: ${apiVersion}`);
+  if (config.kind !== 'Cluster') throw new Error(`unknown kind ${config.kind || '""'} for apiVersion: ${apiVersion}`);
   if (source.errors.length > 0)
     throw new Error(['unable to decode config: yaml: unmarshal errors:', ...new Set(source.errors)].join('\n  '));
   if (config.nodes.length === 0) config.nodes.push(node.decode(undefined, source));
