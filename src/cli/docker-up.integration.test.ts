@@ -1,10 +1,10 @@
-// `drydock up` and `drydock down` on a real engine, without a browser. test/e2e/docker-up.spec.ts covers the page.
+// `drydock up` and `drydock down` on a real engine, without a browser or kubectl. test/conformance/docker/up-lifecycle.test.ts
+// covers restarts, and test/e2e/docker-up.spec.ts the page.
 
 import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -12,11 +12,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { clusterLabelOf } from '../bridge/up/state.ts';
-import { type Command, contentsOf, finished, type TestUser, testUser } from '../bridge/up/testing/up-command.ts';
+import { contentsOf, finished, siteWithoutPage, type TestUser, testUser } from '../bridge/up/testing/up-command.ts';
 import { clusterLabel, kindLabel } from '../cri/docker/client/labels.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../cri/docker/testing/engine.ts';
 import { expectPrivateFile } from '../lib/testing/posix.ts';
@@ -31,8 +30,7 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
   let user: TestUser;
 
   beforeAll(async () => {
-    site = mkdtempSync(join(tmpdir(), 'drydock-up-site-'));
-    writeFileSync(join(site, 'index.html'), 'page');
+    site = siteWithoutPage();
     engine = await startTestEngine();
     emptyEngine = await contentsOf(engine.docker);
   }, 120_000);
@@ -56,18 +54,17 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
     expect(await finished(user.up(...flags))).toEqual({ code: 1, output: expect.stringContaining(message) });
   }
 
-  async function startNodes(...flags: string[]): Promise<Command> {
-    const up = user.up('--port=0', '--nodes=1', ...flags);
-    await expect.poll(up.output, patiently).toContain('export KUBECONFIG');
-    await expect.poll(added, patiently).toContain('container drydock-node-1');
-    return up;
+  /** Resolves with the output. */
+  async function startNodes(...flags: string[]): Promise<string> {
+    const { code, output } = await finished(user.up('--port=0', '--nodes=1', ...flags));
+    expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('1 node is Ready') });
+    return output;
   }
 
   /** Leaves a node and a data volume on the engine. Returns the cluster's ID. */
   async function crashedCluster(...flags: string[]): Promise<string> {
-    const up = await startNodes(...flags);
+    await startNodes(...flags);
     process.kill(user.files.readRunning()?.pid as number, 'SIGKILL');
-    await up.exited;
     const id = user.files.readCluster()?.id as string;
     const Labels = { [kindLabel]: 'data', [clusterLabel]: clusterLabelOf(id) };
     await engine.docker.json('POST', '/volumes/create', { body: { Name: 'data', Labels } });
@@ -105,22 +102,40 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
     await expectNothingLeft();
   });
 
-  test('a second up names the first, and Ctrl-C during the start leaves nothing', async () => {
+  test('Ctrl-C during the first start leaves nothing', async () => {
     const original = '# mine\napiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
     writeFileSync(user.userKubeconfig, original);
-    const up = await startNodes('--update-kubeconfig');
-    expect(up.output()).toContain(`export KUBECONFIG='${user.files.kubeconfig}'`);
-    expectPrivateFile(user.files.kubeconfig);
-    await expectRefusal('the cluster is already running');
+    const up = user.up('--port=0', '--update-kubeconfig');
+    await expect.poll(() => user.files.readRunning()?.context, { ...patiently, interval: 10 }).toBeDefined();
     expect(await up.interrupt()).toBe(130);
     expect(readFileSync(user.userKubeconfig, 'utf8')).toBe(original);
     await expectNothingLeft();
   });
 
-  test('down stops a running up', async () => {
-    const up = await startNodes();
+  test('a second up prints the link, and restarts the control plane only for other settings', async () => {
+    expect(await startNodes()).toContain(`export KUBECONFIG='${user.files.kubeconfig}'`);
+    expectPrivateFile(user.files.kubeconfig);
+    const { pid, link = '' } = user.files.readRunning()!;
+    const again = await startNodes();
+    expect(again).toContain(`already running, in process ${pid}`);
+    expect(again).toContain(link);
+
+    expect(await startNodes('--update-kubeconfig')).toContain('Restarting the control plane');
+    expect(readFileSync(user.userKubeconfig, 'utf8')).toContain('drydock-up');
+    expect(await startNodes()).toContain('already running');
+    await startNodes('--update-kubeconfig=false');
+    expect(readFileSync(user.userKubeconfig, 'utf8')).not.toContain('drydock-up');
+    await user.down('--volumes');
+    await expectNothingLeft();
+  });
+
+  test('--foreground runs until down stops it', async () => {
+    const up = user.up('--port=0', '--nodes=1', '--foreground');
+    await expect.poll(up.output, patiently).toContain('1 node is Ready');
+    expect(await startNodes()).toContain('already running');
+    await expectRefusal('the cluster runs in the foreground', '--nodes=2');
     expect((await user.down('--volumes')).code).toBe(0);
-    expect((await finished(up)).output).toContain('Stopped by drydock down');
+    expect(await finished(up)).toEqual({ code: 0, output: expect.stringContaining('Stopped by drydock down') });
     await expectNothingLeft();
   });
 
@@ -144,19 +159,16 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
   test('without the state file, up and down find the cluster by its labels', async () => {
     const id = await crashedCluster();
     rmSync(user.files.directory, { recursive: true });
-    const up = await startNodes();
-    expect(up.output()).toContain(`?cluster=docker-${id}`);
-    await up.interrupt();
-    expect(await added()).toContain('container drydock-node-1');
+    expect(await startNodes()).toContain(`?cluster=docker-${id}`);
     await user.down('--volumes');
     await expectNothingLeft();
   });
 
   test('the state file of a newer release is left alone', async () => {
     mkdirSync(user.files.directory, { recursive: true });
-    writeFileSync(user.files.cluster, '{"format":2}');
+    writeFileSync(user.files.cluster, '{"format":3}');
     await expectRefusal('from a newer release');
     expect((await user.down('--volumes')).code).toBe(1);
-    expect(readFileSync(user.files.cluster, 'utf8')).toBe('{"format":2}');
+    expect(readFileSync(user.files.cluster, 'utf8')).toBe('{"format":3}');
   });
 });

@@ -2,9 +2,9 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { DockerClient } from '../../../cri/docker/client/client.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { UpFiles } from '../state.ts';
@@ -19,6 +19,14 @@ export interface Command {
 }
 
 export type TestUser = ReturnType<typeof testUser>;
+
+/** A temporary site that has the bundled images, for tests without a browser. */
+export function siteWithoutPage(): string {
+  const site = mkdtempSync(join(tmpdir(), 'drydock-up-site-'));
+  writeFileSync(join(site, 'index.html'), 'page');
+  symlinkSync(resolve('public/images'), join(site, 'images'));
+  return site;
+}
 
 /** `site`: the built page. */
 export function testUser(socketPath: string, site: string) {
