@@ -1,6 +1,6 @@
 // Test fixture: runs `drydock up` and `drydock down` as a user with an empty home directory, on one engine.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -44,8 +44,10 @@ export function testUser(socketPath: string, site: string) {
   const files = new UpFiles(join(home, 'drydock'));
   const children: ChildProcess[] = [];
 
-  function start(...args: string[]): Command {
-    const child = spawn(process.execPath, ['scripts/drydock.mjs', ...args], { env });
+  const start = (...args: string[]) => run('scripts/drydock.mjs', ...args);
+
+  function run(script: string, ...args: string[]): Command {
+    const child = spawn(process.execPath, [script, ...args], { env });
     children.push(child);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
@@ -61,8 +63,18 @@ export function testUser(socketPath: string, site: string) {
     env,
     userKubeconfig,
     files,
+    /** Runs another installation's command. */
+    run,
     up: (...flags: string[]) => start('up', '--no-open', '--offline', `--directory=${site}`, ...flags),
     down: (...flags: string[]) => finished(start('down', ...flags)),
+    /** Runs the program `kubectl` against the cluster. Resolves with its output, also if it fails. */
+    kubectl(kubectl: string, line: string, input = ''): Promise<string> {
+      const options = { env: { ...env, KUBECONFIG: files.kubeconfig }, timeout: 60_000 };
+      return new Promise((done) => {
+        const child = execFile(kubectl, line.split(' '), options, (error, out, err) => done(error ? err : out));
+        child.stdin?.end(input);
+      });
+    },
     close() {
       for (const child of children) child.kill('SIGKILL');
       const pid = files.readRunning()?.pid;

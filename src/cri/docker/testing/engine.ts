@@ -50,6 +50,8 @@ export interface TestEngine {
   /** Kills the engine to simulate a crash. */
   kill(): Promise<void>;
   start(): Promise<void>;
+  /** Stops the engine and its containers, as a reboot does, and starts it again. */
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -131,6 +133,7 @@ export async function startTestEngine({ diskMebibytes = 0 } = {}): Promise<TestE
     enter,
     kill: () => end('SIGKILL'),
     start,
+    restart: () => end('SIGTERM').then(start),
     stop,
   };
 }
