@@ -78,14 +78,14 @@ skipIf(missing).describe('the cluster of drydock up', { timeout: 300_000 }, () =
   });
 
   test('keeps its objects and data across down, and drops a node that is no longer wanted', async () => {
-    expect((await student.user.down()).code).toBe(0);
+    await student.down();
     await student.up('--nodes=1');
     expect(await student.ok('get nodes -o name')).toBe('node/node-1\n');
     await expectStarts(4);
   });
 
   test('is empty after down --volumes', async () => {
-    await student.user.down('--volumes');
+    await student.down('--volumes');
     expect(await student.up()).toContain('2 nodes are Ready');
     expect(await student.ok('get pods,pvc,pv -o name')).toBe('');
   });

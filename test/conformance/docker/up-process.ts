@@ -19,6 +19,11 @@ export class UpUser extends KubectlClient {
     return output;
   }
 
+  async down(...flags: string[]): Promise<void> {
+    const { code, output } = await this.user.down(...flags);
+    expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('Removed node-1') });
+  }
+
   /** As `kill -9` or a power cut would. */
   killControlPlane(): void {
     process.kill(this.user.files.readRunning()!.pid, 'SIGKILL');

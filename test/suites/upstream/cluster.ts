@@ -1,4 +1,4 @@
-// Opens the built page in Chromium, with the kubectl bridge and two nodes: Linux nodes, or those of `drydock up`.
+// Starts a cluster with two nodes: the built page's Linux nodes in Chromium, with the kubectl bridge, or `drydock up`.
 
 import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export interface Cluster {
 }
 
 /** Some tests use the node's network namespace, or privileged containers. */
-const upCommand = ['up', '--no-open', '--allow-host-access'];
+const upCommand = ['up', '--foreground', '--no-open', '--allow-host-access'];
 
 /** `scratch` gets the kubeconfig and the browser's profile. Docker nodes use the engine that DOCKER_HOST names. */
 export async function openCluster(
@@ -41,6 +41,8 @@ export async function openCluster(
     });
     server.on('exit', (code) => reject(new Error(`drydock exited with code ${code}`)));
   });
+  // `up` prints its link once the nodes are Ready.
+  if (nodes === 'docker') return { env, close: async () => void server.kill() };
   const browser = await chromium.launchPersistentContext(join(scratch, 'profile'), {
     executablePath: headlessChromiumPath,
     args: chromiumArgs,
