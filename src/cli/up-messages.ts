@@ -51,7 +51,7 @@ export const describeMigration = ({ link }: RunningUp): string =>
   `This cluster's objects are still in your browser. To move them to this computer's disk, open this link in the browser
 that you used before. Until then, its pods and volumes stay as they are.
   ${link}
-If that browser's data is gone, press Ctrl-C, and delete the cluster and its volumes with: ${commandLine('down --volumes')}`;
+If that browser's data is gone, press Ctrl-C. ${commandLine('up --recover')} then starts without objects or pods, and keeps the volumes.`;
 
 export const describeObstacle = (obstacle: Obstacle): string =>
   obstacle.kind === 'node'

@@ -80,7 +80,7 @@ async function servePage(
   listen: (ports: { port: number; others: number }) => Promise<number>,
 ): Promise<void> {
   const previous = files.readCluster();
-  const areObjectsInBrowser = files.awaitedSandbox(previous) !== undefined;
+  const areObjectsInBrowser = !launch.recover && files.awaitedSandbox(previous) !== undefined;
   const preferred = launch.port ?? previous?.port ?? defaultPort;
   const mayMove = launch.port === undefined && !areObjectsInBrowser;
   const port = await listen({ port: preferred, others: mayMove ? otherPorts : 0 }).catch((error) => {

@@ -95,6 +95,7 @@ function wantedBy(flags: UpFlags, plan: UpPlan, files: UpFiles, entry: URL): Wan
 /** The running process has stored the settings that it was started with. */
 function isAsWanted(running: RunningUp, { previous }: UpPlan, wanted: Wanted): boolean {
   if (running.build !== wanted.process.build || wanted.process.isForeground || !previous) return false;
+  if (wanted.recover && running.phase === 'migrating') return false;
   if (wanted.port && wanted.port !== previous.port) return false;
   const stored = ['socketPath', 'settings', 'site', 'userKubeconfig'] as const;
   // Through JSON, as the stored values are.

@@ -48,6 +48,7 @@ export interface Launch extends Pick<ClusterState, 'id' | 'socketPath' | 'userKu
   directory: string;
   /** The page's port, if the user has chosen one. */
   port?: number | undefined;
+  /** Starts even if data is lost: that of damaged disks, or the objects that are still in a browser. */
   recover: boolean;
   process: Pick<RunningUp, 'build' | 'isForeground'>;
 }
@@ -96,7 +97,7 @@ export class UpRun {
       routes: [async (request) => this.#page?.endpoint.route(request), ...routes(options.outside)],
       upgrade: (message, socket, head) => (this.#page ? endpoint.upgrade(message, socket, head) : socket.destroy()),
     });
-    const sandbox = this.#files.awaitedSandbox(this.#state);
+    const sandbox = this.#launch.recover ? undefined : this.#files.awaitedSandbox(this.#state);
     const endpoint = new UpEndpoint({
       id: this.#state.id,
       keys,
