@@ -1,7 +1,7 @@
 // The client of the guest agent: opens streams, and exposes the operations of images/node/agent as methods.
-// Invariants: at most `portBuffers` chunks of up to 4096 bytes are in flight, because the guest's port has 16 buffers
-// and silently drops any excess; calls that need the guest to run report it through `busy`, so a paused machine runs
-// only while one is pending.
+// Invariants: on a virtio port, at most `portBuffers` chunks of up to 4096 bytes are in flight, because it has 16
+// buffers and silently drops any excess; calls that need the guest to run report it through `busy`, so a paused machine
+// runs only while one is pending.
 
 import { dilatedClock } from '../env/dilation/clock.ts';
 import { onAbort } from '../lib/async/on-abort.ts';
@@ -23,6 +23,8 @@ export interface AgentPort {
   send(bytes: Uint8Array): void;
   /** Called with +1 and -1 as calls begin and end. */
   busy(change: number): void;
+  /** A byte stream takes frames whole, without acknowledgements. The streams' windows bound what it queues. */
+  isByteStream?: boolean;
 }
 
 export interface ExecRequest {
@@ -231,6 +233,10 @@ export class Agent {
   }
 
   private send(frame: Uint8Array): void {
+    if (this.port.isByteStream) {
+      if (!this.closeError) this.port.send(frame);
+      return;
+    }
     for (let at = 0; at < frame.length; at += chunkSize) this.waiting.push(frame.subarray(at, at + chunkSize));
     this.flush();
   }

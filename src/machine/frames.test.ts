@@ -43,15 +43,6 @@ describe('FrameReader', () => {
     for (let at = 0; at < bytes.length; at += size) reader.push(bytes.subarray(at, at + size));
     expect(seen).toEqual(frames);
   });
-
-  test('keeps no reference to the bytes it was given', () => {
-    const seen: AgentFrame[] = [];
-    const reader = new FrameReader((frame) => seen.push(frame));
-    const reused = bytes.slice();
-    reader.push(reused);
-    reused.fill(0);
-    expect(seen).toEqual(frames);
-  });
 });
 
 test('numbers survive encoding', () => {

@@ -3,7 +3,8 @@
 // A frame is u32 length of the rest | u32 stream | u8 type | payload, little-endian.
 // A list is a sequence of (u32 length | bytes) items.
 
-import { concat } from '../lib/encoding/bytes.ts';
+import { trimBuffer } from '../lib/encoding/bytes.ts';
+import { FrameSplitter } from '../lib/encoding/frame-splitter.ts';
 import { packFrames } from '../network/frames.ts';
 
 export const frameTypes = {
@@ -77,29 +78,23 @@ export function decodeUint32(payload: Uint8Array): number {
 
 /** Splits an arbitrarily chunked byte stream into frames. */
 export class FrameReader {
-  private buffer = new Uint8Array(0);
+  private readonly splitter = new FrameSplitter(
+    headerBytes,
+    (header) => header.getUint32(0, true) + lengthBytes - headerBytes,
+  );
   private readonly onFrame: (frame: AgentFrame) => void;
 
   constructor(onFrame: (frame: AgentFrame) => void) {
     this.onFrame = onFrame;
   }
 
-  /** Appends received bytes. Emitted payloads are copies. */
+  /** Appends received bytes, which the caller must not reuse. Each payload has a buffer of its own. */
   push(bytes: Uint8Array): void {
-    if (this.buffer.length === 0) this.buffer = bytes.slice();
-    else this.buffer = concat([this.buffer, bytes]);
-    let at = 0;
-    const view = new DataView(this.buffer.buffer);
-    while (this.buffer.length - at >= headerBytes) {
-      const size = view.getUint32(at, true);
-      if (this.buffer.length - at < size + lengthBytes) break;
+    for (const { header, payload } of this.splitter.push(bytes))
       this.onFrame({
-        stream: view.getUint32(at + streamOffset, true),
-        type: this.buffer[at + typeOffset] as number,
-        payload: this.buffer.slice(at + headerBytes, at + lengthBytes + size),
+        stream: header.getUint32(streamOffset, true),
+        type: header.getUint8(typeOffset),
+        payload: trimBuffer(payload),
       });
-      at += size + lengthBytes;
-    }
-    if (at > 0) this.buffer = this.buffer.slice(at);
   }
 }

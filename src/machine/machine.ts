@@ -102,8 +102,9 @@ export class Machine {
         start: { state: image.state, coldPages: image.coldPages, deferredPages: image.deferredPages },
       },
       {
-        onAgentBytes: (bytes) => agent?.receive(bytes),
-        onDiskBytes: (bytes) => disks?.receive(bytes),
+        // The emulator may reuse its buffers.
+        onAgentBytes: (bytes) => agent?.receive(bytes.slice()),
+        onDiskBytes: (bytes) => disks?.receive(bytes.slice()),
         ...(onFrames ? { onFrames } : {}),
         ...(onConsole ? { onConsole } : {}),
       },

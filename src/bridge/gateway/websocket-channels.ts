@@ -2,6 +2,7 @@
 // a limit.
 
 import type { WebSocket } from 'ws';
+import { maxBatchBytes } from '../../lib/async/batched-writes.ts';
 
 /**
  * A slow client may still be reading the last output long after the server's close frame, and would lose it if `ws`
@@ -9,13 +10,12 @@ import type { WebSocket } from 'ws';
  */
 export const serverOptions = { noServer: true, closeTimeout: 4 * 3_600_000 };
 
-const maxBufferedBytes = 256 * 1024;
 const maxPendingMessages = 8;
 
 /** Resolves when more may be sent, or the connection has closed. */
 export async function sendOnChannel(webSocket: WebSocket, channel: number, payload: Uint8Array): Promise<void> {
   const message = Buffer.concat([Uint8Array.of(channel), payload]);
-  if (webSocket.bufferedAmount < maxBufferedBytes) webSocket.send(message);
+  if (webSocket.bufferedAmount < maxBatchBytes) webSocket.send(message);
   else await new Promise((resolve) => webSocket.send(message, resolve));
 }
 

@@ -6,7 +6,9 @@
 // refused.
 
 import type { IncomingMessage } from 'node:http';
+import type { Duplex, DuplexOptions } from 'node:stream';
 import { createWebSocketStream, type WebSocket, WebSocketServer } from 'ws';
+import { corkForTurn } from '../../lib/async/batched-writes.ts';
 import { channels } from '../../lib/http/channel-stream.ts';
 import {
   authorizePortForward,
@@ -67,7 +69,7 @@ export async function serveWebSocket(message: IncomingMessage, upgrade: Upgrade)
   const webSocket = await accept(message, upgrade, protocol);
   receiveChannels(webSocket, (channel, payload) => stream.input.send(channel, payload));
   webSocket.on('close', () => disconnected.abort());
-  await pump(stream, webSocket, protocol);
+  await pump(stream, webSocket, protocol, socket);
   stream.input.close();
 }
 
@@ -87,7 +89,11 @@ async function forwardPorts(message: IncomingMessage, upgrade: Upgrade, protocol
   const refusal = await authorizePortForward(upgrade);
   if (refusal) return refuse(socket, refusal);
   if (protocol === tunnel) {
-    const spdy = createWebSocketStream(await accept(message, upgrade, protocol)).on('error', () => {});
+    const webSocket = await accept(message, upgrade, protocol);
+    // Without `writev`, each frame would wait for the previous one's system call.
+    const writev: DuplexOptions['writev'] = (chunks, done) =>
+      webSocket.send(Buffer.concat(chunks.map(({ chunk }) => chunk)), done);
+    const spdy = createWebSocketStream(webSocket, { writev }).on('error', () => {});
     // By itself, the stream ends only after all its input has been read.
     socket.once('close', () => spdy.destroy());
     return servePortForward(upgrade, spdy);
@@ -97,11 +103,12 @@ async function forwardPorts(message: IncomingMessage, upgrade: Upgrade, protocol
   return serveChannelPorts(upgrade, await accept(message, upgrade, protocol), ports);
 }
 
-async function pump({ frames }: ClusterStream, webSocket: WebSocket, protocol: string): Promise<void> {
+async function pump({ frames }: ClusterStream, webSocket: WebSocket, protocol: string, socket: Duplex): Promise<void> {
   try {
     for await (const { channel, payload } of frames) {
       if (channel === channels.close && protocol !== newest) continue;
       const content = channel === channels.error ? errorPayload(protocol, payload) : payload;
+      corkForTurn(socket);
       await sendOnChannel(webSocket, channel, content);
     }
     webSocket.close(normalClosure);

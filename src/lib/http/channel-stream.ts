@@ -13,6 +13,7 @@
 
 import { ByteQueue } from '../async/byte-queue.ts';
 import { chunksOf } from '../async/chunks.ts';
+import { concat } from '../encoding/bytes.ts';
 import { FrameSplitter } from '../encoding/frame-splitter.ts';
 
 export const channelStreamType = 'application/vnd.drydock.channel-stream';
@@ -21,6 +22,8 @@ export const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, c
 
 const channelOffset = 4;
 const headerBytes = 5;
+/** A larger payload costs less as a chunk of its own than as a copy. */
+const maxCopiedBytes = 8192;
 
 export interface Frame {
   channel: number;
@@ -29,18 +32,21 @@ export interface Frame {
 
 export function encodeFrame(channel: number, payload: Uint8Array | string): Uint8Array<ArrayBuffer> {
   const bytes = typeof payload === 'string' ? new TextEncoder().encode(payload) : payload;
-  const out = new Uint8Array(headerBytes + bytes.length);
-  new DataView(out.buffer).setUint32(0, bytes.length);
-  out[channelOffset] = channel;
-  out.set(bytes, headerBytes);
-  return out;
+  return concat([headerOf(channel, bytes), bytes]);
+}
+
+function headerOf(channel: number, { length }: Uint8Array): Uint8Array {
+  return Uint8Array.of(length >>> 24, length >>> 16, length >>> 8, length, channel);
 }
 
 /** The sending end of a channel stream. */
 export class FrameQueue extends ByteQueue {
-  /** Resolves when there is room for more. */
+  /** Resolves when there is room for more. The caller must not reuse the payload's memory. */
   send(channel: number, payload: Uint8Array | string): Promise<void> {
-    return this.write(encodeFrame(channel, payload));
+    if (typeof payload === 'string' || payload.length <= maxCopiedBytes)
+      return this.write(encodeFrame(channel, payload));
+    void this.write(headerOf(channel, payload));
+    return this.write(payload);
   }
 
   /** Signals the end of one channel. */

@@ -1,6 +1,7 @@
 // Multiplexes fetch-style HTTP exchanges over a Link. A response with a Content-Length is sent as one message; others
 // are streamed with flow control (link-bodies.ts).
 
+import { trimBuffer } from '../encoding/bytes.ts';
 import { messageOf } from '../errors.ts';
 import { BufferedRequest, bufferedResponse, contentOf, headerPairsOf } from './buffered-http.ts';
 import { connectionError, connectionLostError, ResponseLostError } from './fetch-errors.ts';
@@ -283,11 +284,6 @@ export class HttpServerLink {
     const { stream } = exchange.receiver;
     return new StreamedRequest(url, { method, headers, body: stream, signal: controller.signal }).asRequest;
   }
-}
-
-/** Trims a view's buffer, because a MessagePort copies all of it. */
-function trimBuffer(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
-  return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
 }
 
 /** Classifies a fetch body as buffered or streamed. Throws a TypeError for unsupported types. */

@@ -2,6 +2,7 @@
 // Invariant: a sender pauses while more than `windowBytes` are in flight, so a slow watcher causes backpressure instead
 // of heap growth.
 
+import { trimBuffer } from '../encoding/bytes.ts';
 import { messageOf } from '../errors.ts';
 import type { Link } from './link.ts';
 
@@ -37,7 +38,7 @@ export class BodySender {
         if (done) break;
         if (value.length === 0) continue;
         this.#inFlight += value.length;
-        this.#link.send({ type: 'chunk', id: this.#id, up: this.#up, bytes: value });
+        this.#link.send({ type: 'chunk', id: this.#id, up: this.#up, bytes: trimBuffer(value) });
       }
       this.#link.send({ type: 'end', id: this.#id, up: this.#up });
     } catch (error) {

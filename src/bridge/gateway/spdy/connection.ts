@@ -6,6 +6,7 @@
 
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
+import { corkForTurn, maxBatchBytes } from '../../../lib/async/batched-writes.ts';
 import { ByteQueue } from '../../../lib/async/byte-queue.ts';
 import {
   type ControlFrame,
@@ -103,7 +104,7 @@ export class SpdyConnection {
   readonly #streams = new Map<number, ServedStream>();
   readonly #gone = new AbortController();
   #lastId = 0;
-  /** Set while the socket is above its high-water mark. */
+  /** Set while the socket has a full batch. */
   #drained: Promise<void> | undefined;
   #closing = false;
 
@@ -167,7 +168,9 @@ export class SpdyConnection {
   }
 
   readonly #send = async (bytes: Uint8Array): Promise<void> => {
-    if (this.#gone.signal.aborted || this.#socket.write(bytes)) return;
+    if (this.#gone.signal.aborted) return;
+    corkForTurn(this.#socket).write(bytes);
+    if (this.#socket.writableLength < maxBatchBytes) return;
     this.#drained ??= once(this.#socket, 'drain', { signal: this.#gone.signal }).then(
       () => {
         this.#drained = undefined;

@@ -150,7 +150,8 @@ type RunningContainer = HostedContainer & { started: Promise<void> | undefined }
 async function openSession(control: Control, onEnd: () => void): Promise<Session> {
   const { readable, writable } = await control.openAgent();
   const writer = writable.getWriter();
-  const agent = new Agent({ send: (bytes) => void writer.write(bytes).catch(() => {}), busy: () => {} });
+  const send = (bytes: Uint8Array) => void writer.write(bytes).catch(() => {});
+  const agent = new Agent({ send, busy: () => {}, isByteStream: true });
   const close = () => {
     agent.abandon(new Error('the connection to the Docker host ended'));
     writer.abort().catch(() => {});

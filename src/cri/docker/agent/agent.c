@@ -1,6 +1,5 @@
 // The node's agent (images/node/agent) on a Docker host: process 1 of a sandbox, and the same operations over standard input and output ("serve"),
-// which the engine's exec carries. The port of a virtual machine keeps the borders between messages and a stream does not, so each message from outside is
-// u16 length | bytes, and crosses a packet socket to the event loop.
+// which the engine's exec carries. Unlike the port of a virtual machine, that is a byte stream with its own back pressure, so input is not acknowledged.
 //
 // "wire" is the node's end of the cluster's Ethernet: the frames of a TAP device over standard input and output, each as u32 length | frame, after an empty one that
 // says that the device is there. It stays when the program ends, with its addresses and routes: frames are lost then, as on a cut wire.
@@ -23,51 +22,33 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
-static bool read_all(int fd, void *to, size_t length) {
-  for (size_t at = 0; at < length;) {
-    ssize_t n = read(fd, (char *)to + at, length - at);
-    if (n <= 0) return false;
-    at += n;
-  }
-  return true;
+static void input_ready(struct watch *w, uint32_t events) {
+  (void)events;
+  static uint8_t bytes[WINDOW];
+  ssize_t n = read(w->fd, bytes, sizeof bytes);
+  if (n > 0) link_receive(bytes, n);
+  else if (n == 0 || errno != EAGAIN) _exit(0); // nobody listens any more
 }
 
-static void carry_in(int socket) {
-  static uint8_t bytes[65536];
-  for (uint16_t length; read_all(0, &length, 2) && read_all(0, bytes, length);)
-    if (length && send(socket, bytes, length, 0) < 0) break;
-  shutdown(socket, SHUT_RDWR);
-  _exit(0);
-}
-
-static void carry_out(int socket) {
-  static uint8_t bytes[65536];
-  for (ssize_t n; (n = recv(socket, bytes, sizeof bytes, 0)) > 0;)
-    for (ssize_t at = 0, m; at < n; at += m)
-      if ((m = write(1, bytes + at, n - at)) <= 0) _exit(0);
-  _exit(0);
-}
-
-// A child that ends with the agent.
-static void start(void (*work)(int), int socket, int other) {
-  if (fork()) return;
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  close(other);
-  work(socket);
+// As much as possible in one write, because each one wakes every process between here and the client.
+static void write_output(struct watch *w, uint32_t events) {
+  (void)events;
+  if (!buffer_length(&output)) return;
+  ssize_t n = write(w->fd, output.data + output.start, buffer_length(&output));
+  if (n > 0) buffer_consume(&output, n);
+  else if (errno != EAGAIN) _exit(0);
+  watch_set(w, buffer_length(&output) ? EPOLLOUT : 0);
 }
 
 // With a `root`, no path or symlink leads out of that directory.
 static void serve(const char *root) {
-  int pair[2];
   if (root && (chroot(root) < 0 || chdir("/") < 0)) _exit(1);
-  if (socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair) < 0) _exit(1);
   signal(SIGPIPE, SIG_IGN);
   umask(022);
-  start(carry_in, pair[1], pair[0]);
-  start(carry_out, pair[1], pair[0]);
-  close(pair[1]);
-  fcntl(pair[0], F_SETFD, FD_CLOEXEC);
-  set_nonblocking(pair[0]);
+  for (int fd = 0; fd <= 1; fd++) {
+    set_nonblocking(fd);
+    fcntl(fd, F_SETPIPE_SZ, WINDOW); // only for speed, so it may fail
+  }
   epoll = epoll_create1(EPOLL_CLOEXEC);
   sigset_t set;
   sigemptyset(&set);
@@ -75,15 +56,14 @@ static void serve(const char *root) {
   sigprocmask(SIG_BLOCK, &set, NULL);
   struct watch signals;
   watch_add(&signals, signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC), EPOLLIN, reap, NULL);
-  watch_add(&port, pair[0], EPOLLIN, port_ready, NULL);
+  struct watch input, writable = {.fd = 1, .ready = write_output};
+  watch_add(&input, 0, EPOLLIN, input_ready, NULL);
   for (;;) {
     int wait = run_timers();
-    acknowledge();
-    flush_output();
+    write_output(&writable, 0);
     round_count = epoll_wait(epoll, round_events, 32, wait);
     for (round_at = 0; round_at < round_count; round_at++) {
       struct watch *w = round_events[round_at].data.ptr;
-      if (w == &port && round_events[round_at].events & EPOLLHUP) _exit(0); // nobody listens any more
       if (w) w->ready(w, round_events[round_at].events);
     }
     round_count = 0;
@@ -124,7 +104,10 @@ static void wire(const char *name) {
   ioctl(tap, TUNSETPERSIST, 1);
   uint32_t length = 0;
   if (write(1, &length, 4) != 4) _exit(0);
-  start(frames_out, tap, -1);
+  if (!fork()) {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    frames_out(tap);
+  }
   while (fread(&length, 4, 1, stdin) == 1 && length <= sizeof frame && fread(frame, 1, length, stdin) == length)
     if (write(tap, frame, length) < 0) continue; // what the kernel does not take is lost
   _exit(0);

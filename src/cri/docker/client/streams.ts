@@ -3,8 +3,8 @@
 
 import type { Socket } from 'node:net';
 import { type Clock, every } from '../../../env/clock.ts';
+import { writeBatched } from '../../../lib/async/batched-writes.ts';
 import { ByteQueue } from '../../../lib/async/byte-queue.ts';
-import { drained } from '../../../lib/async/drained.ts';
 import { FrameSplitter } from '../../../lib/encoding/frame-splitter.ts';
 
 const headerBytes = 8;
@@ -83,9 +83,7 @@ export function splitOutput(socket: Socket, { tty, clock, hasExited }: OutputOpt
 /** Closing it ends the process's input and leaves its output open. */
 export function inputOf(socket: Socket): WritableStream<Uint8Array> {
   return new WritableStream<Uint8Array>({
-    write: async (bytes) => {
-      if (socket.writable && !socket.write(bytes)) await drained(socket);
-    },
+    write: (bytes) => writeBatched(socket, bytes),
     close: () => void socket.end(),
     abort: () => void socket.end(),
   });

@@ -1,6 +1,7 @@
 // A session with the node's agent on a Docker host: one exec process, which exits when the connection closes.
 
 import type { Socket } from 'node:net';
+import { corkForTurn } from '../../../lib/async/batched-writes.ts';
 import { chunksOf } from '../../../lib/async/chunks.ts';
 import { Serial } from '../../../lib/async/serial.ts';
 import { Agent, type AgentPort } from '../../../machine/agent.ts';
@@ -19,8 +20,8 @@ export interface AgentSession {
 class LoggedAgent extends Agent {
   private readonly log: CommandLog;
 
-  constructor(port: AgentPort, log: CommandLog) {
-    super(port);
+  constructor(send: AgentPort['send'], log: CommandLog) {
+    super({ send, busy: () => {}, isByteStream: true });
     this.log = log;
   }
 
@@ -43,8 +44,7 @@ export async function startAgent(docker: DockerClient, containerId: string): Pro
 
 export async function openAgent(docker: DockerClient, containerId: string): Promise<AgentSession> {
   const socket = await startAgent(docker, containerId);
-  const port = { send: (bytes: Uint8Array) => void socket.write(agentMessage(bytes)), busy: () => {} };
-  const agent = new LoggedAgent(port, docker.log);
+  const agent = new LoggedAgent((bytes) => void corkForTurn(socket).write(bytes), docker.log);
   return { agent, ended: pump(socket, agent), close: () => void socket.destroy() };
 }
 
@@ -52,8 +52,8 @@ export async function openAgent(docker: DockerClient, containerId: string): Prom
 export function openConfinedAgent(parent: Agent, root: string, log: CommandLog): Omit<AgentSession, 'close'> {
   const stream = parent.exec({ command: ['/agent', 'serve', root], stdin: true });
   const writes = new Serial();
-  const send = (bytes: Uint8Array) => void writes.run(() => stream.write(agentMessage(bytes)));
-  const agent = new LoggedAgent({ send, busy: () => {} }, log);
+  const send = (bytes: Uint8Array) => void writes.run(() => stream.write(bytes));
+  const agent = new LoggedAgent(send, log);
   const receive = async () => {
     for await (const bytes of chunksOf(stream.stdout)) agent.receive(bytes);
   };
@@ -67,14 +67,6 @@ function closeWithContainer(docker: DockerClient, containerId: string, socket: S
   socket.once('close', () => waiting.abort());
   const close = () => socket.destroy();
   docker.json('POST', `/containers/${containerId}/wait`, { signal: waiting.signal, timeout: 0 }).then(close, close);
-}
-
-/** Frames the bytes as agent/agent.c expects: a little-endian u16 length, then the bytes. */
-export function agentMessage(bytes: Uint8Array): Uint8Array {
-  const out = new Uint8Array(2 + bytes.length);
-  new DataView(out.buffer).setUint16(0, bytes.length, true);
-  out.set(bytes, 2);
-  return out;
 }
 
 async function pump(socket: Socket, agent: Agent): Promise<void> {

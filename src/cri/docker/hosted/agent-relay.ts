@@ -7,7 +7,7 @@ import type { Duplex } from '../../../lib/socket.ts';
 import { decodeList, FrameReader, frameTypes } from '../../../machine/frames.ts';
 import { formatAgentOperation } from '../client/command-log.ts';
 import { outputFrames } from '../client/streams.ts';
-import { agentMessage, startAgent } from '../host/agent-session.ts';
+import { startAgent } from '../host/agent-session.ts';
 import type { DockerHost } from '../host/host.ts';
 
 /** A program may do these for every request that it serves, and they change nothing on the host. */
@@ -24,7 +24,7 @@ export async function relayAgent(host: DockerHost): Promise<Duplex> {
     if (line) host.docker.log(line);
   });
   const writable = new WritableStream<Uint8Array>({
-    // The agent's acknowledgements limit what is queued.
+    // The windows of the agent's streams limit what is queued.
     write(bytes) {
       try {
         requests.push(bytes);
@@ -32,7 +32,7 @@ export async function relayAgent(host: DockerHost): Promise<Duplex> {
         close();
         throw error;
       }
-      socket.write(agentMessage(bytes));
+      socket.write(bytes);
     },
     close,
     abort: close,
