@@ -79,8 +79,6 @@ export const checks: Record<string, Check> = {
     if (!claim) return 'No uploads pod uses a PVC. Edit domains-uploads.yaml and apply it.';
     if (!claim.spec?.accessModes?.includes('ReadWriteMany'))
       return `The PVC ${name} is not ReadWriteMany. Delete it with the Deployment, and create both again.`;
-    if (claim.spec.storageClassName === 'standard')
-      return 'The class standard cannot provision a ReadWriteMany volume. Create the PVC again with the class shared.';
     return isInBothZones(look, 'uploads');
   },
 

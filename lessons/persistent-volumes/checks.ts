@@ -83,15 +83,13 @@ export const checks: Record<string, Check> = {
   'shared-claim': async (look) => {
     const pvc = await pvcNamed(look, 'uploads');
     if (!pvc) return 'There is no PVC named uploads.';
-    const { accessModes = [], storageClassName, resources } = pvc.spec ?? {};
+    const { accessModes = [], resources } = pvc.spec ?? {};
     const again = 'Delete the PVC, and create it again.';
     if (!accessModes.includes('ReadWriteMany'))
       return `${accessModes.join(' and ')} does not let pods on several nodes write. ${again}`;
     const size = resources?.requests?.['storage'] ?? '0';
     if (parseQuantity(size).nanos < parseQuantity('200Mi').nanos) return `${size} is less than 200Mi. ${again}`;
     if (pvc.status?.phase === 'Bound') return true;
-    return storageClassName === 'standard'
-      ? `The disks of the class standard attach to one node at a time. ${again}`
-      : 'The PVC is not bound yet. If that lasts, compare its class with kubectl get storageclass.';
+    return 'The PVC is not bound yet. If that lasts, compare its class with kubectl get storageclass.';
   },
 };

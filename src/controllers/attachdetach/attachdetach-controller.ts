@@ -1,7 +1,7 @@
 // Attaches volumes to the nodes whose pods use them, and detaches unused ones. Upstream:
 // pkg/controller/volume/attachdetach. The queue key "volume x" reconciles VolumeAttachments; "node y" reconciles
 // node.status.volumesAttached.
-// Invariants: a single-node volume in the browser is never attached to two nodes; a mounted volume is force-detached
+// Invariants: a single-node volume is never attached to two nodes; a mounted volume is force-detached
 // only from an unhealthy node after six minutes, or from an out-of-service node; node status is updated before a detach.
 
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from '../../api/generated/types.ts';
@@ -14,7 +14,6 @@ import {
   csiDrivers,
   ignoreAlreadyExists,
   ignoreNotFound,
-  isOnDocker,
   isShareable,
   namespacedKey,
   nodes,
@@ -124,9 +123,7 @@ export const initAttachDetachController: InitController = ({ env, client, inform
     if (!attachableName(volume) || driverInformer.lister.getByKey(driver)?.spec.attachRequired === false) return {};
     const users = usersOf(volume);
     const wanted = new Set(users.map(({ spec }) => spec.nodeName as string));
-    // The nodes of an engine share one kernel. In kind and k3d, too, a second pod can mount a ReadWriteOnce volume.
-    const isSharedByEngine = isOnDocker(volume) && !volume.spec.accessModes?.includes('ReadWriteOncePod');
-    const isExclusive = !isShareable(volume) && !isSharedByEngine;
+    const isExclusive = !isShareable(volume);
     const attachments = attachmentInformer.lister.byIndex(byVolume, volumeName);
     let wait: number | undefined;
     for (const attachment of attachments) {

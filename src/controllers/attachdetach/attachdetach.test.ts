@@ -94,17 +94,17 @@ test('a volume moves only after it is unmounted; until then the next pod gets a 
   expect(cluster.errors).toEqual([]);
 });
 
-test.each([
-  ['ReadWriteOnce', ['a', 'b']],
-  ['ReadWriteOncePod', ['a']],
-])('a %s volume on a Docker engine is attached to the nodes %j', async (accessMode, expected) => {
-  const { cluster, volume, attached } = await start(accessMode);
-  const change = { metadata: { labels: { [storageLabel]: 'docker-1' } } };
-  await cluster.do(cluster.client.patch(persistentVolumes, { name: volume }, 'application/merge-patch+json', change));
-  for (const node of ['a', 'b']) await cluster.do(cluster.client.create(pods, podUsingVolume(`on-${node}`, node)));
-  await cluster.run(2000);
-  expect((await attached()).inNodeStatus).toEqual(expected);
-});
+test.each(['ReadWriteOnce', 'ReadWriteOncePod'])(
+  'a %s volume on a Docker engine is attached to one node',
+  async (accessMode) => {
+    const { cluster, volume, attached } = await start(accessMode);
+    const change = { metadata: { labels: { [storageLabel]: 'docker-1' } } };
+    await cluster.do(cluster.client.patch(persistentVolumes, { name: volume }, 'application/merge-patch+json', change));
+    for (const node of ['a', 'b']) await cluster.do(cluster.client.create(pods, podUsingVolume(`on-${node}`, node)));
+    await cluster.run(2000);
+    expect((await attached()).inNodeStatus).toEqual(['a']);
+  },
+);
 
 test('a volume is force-detached from an unhealthy node after six minutes, or at once if it is out of service', async () => {
   const { cluster, unique, attached, report } = await start();

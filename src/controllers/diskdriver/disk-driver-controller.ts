@@ -34,7 +34,15 @@ import type { InitController } from '../shared/context.ts';
 import { together } from '../shared/context.ts';
 import { installDrivers } from './install.ts';
 import { assignedTo, consumerNode, describeLocation, labelsForNewVolume } from './location.ts';
-import { isDisposable, provisionerFinalizer, refusal, volumeFor, volumeNameFor, wantsVolume } from './provision.ts';
+import {
+  driverFor,
+  isDisposable,
+  provisionerFinalizer,
+  refusal,
+  volumeFor,
+  volumeNameFor,
+  wantsVolume,
+} from './provision.ts';
 import { grow, wantsToGrow } from './resize.ts';
 import { SourceError, sourceOf } from './sources.ts';
 
@@ -127,7 +135,7 @@ export const initDiskDriverController: InitController = ({
       return { requeueAfterMs: refusedClaimRetryMs };
     }
     try {
-      const source = await sourceOf(client, claim, storageClass.provisioner, {
+      const source = await sourceOf(client, claim, driverFor(claim, storageClass), {
         claims: claimInformer.lister,
         volumes: volumeInformer.lister,
       });

@@ -10,6 +10,7 @@ import {
   hasAnnotation,
   isBuiltInDriver,
   isDelayedBinding,
+  isShareable,
   requestedStorage,
   volumeAnnotations,
 } from '../../client/index.ts';
@@ -18,10 +19,6 @@ export const provisionerFinalizer = 'external-provisioner.volume.kubernetes.io/f
 const maxSize = '16Ti';
 /** The minimum size of an ext4 file system. */
 const minSize = '4Mi';
-const csiModes: Record<string, string> = {
-  ReadWriteMany: 'MULTI_NODE_MULTI_WRITER',
-  ReadOnlyMany: 'MULTI_NODE_READER_ONLY',
-};
 
 export const volumeNameFor = ({ metadata }: PersistentVolumeClaim): string => `pvc-${metadata.uid}`;
 
@@ -40,20 +37,18 @@ export function wantsVolume(
   );
 }
 
+/** As on minikube, the default class also serves ReadWriteMany and ReadOnlyMany. A disk cannot, so those are shared. */
+export const driverFor = (claim: PersistentVolumeClaim, { provisioner }: StorageClass): string =>
+  isShareable(claim) ? fileDriver : provisioner;
+
 /** The reason why the driver cannot provision this PVC, if any. */
-export function refusal(
-  claim: PersistentVolumeClaim,
-  { provisioner, parameters = {} }: StorageClass,
-): string | undefined {
-  const { accessModes = [], selector, volumeMode } = claim.spec;
+export function refusal(claim: PersistentVolumeClaim, storageClass: StorageClass): string | undefined {
+  const { selector, volumeMode } = claim.spec;
   if (selector) return 'claim Selector is not supported';
-  const isFile = provisioner === fileDriver;
+  const isFile = driverFor(claim, storageClass) === fileDriver;
   if (isFile && volumeMode === 'Block')
     return 'rpc error: code = InvalidArgument desc = volumeMode Block is not supported: a shared volume is a file system';
-  const shared = accessModes.map((mode) => csiModes[mode]).find((mode) => mode !== undefined);
-  if (shared && !isFile)
-    return `rpc error: code = InvalidArgument desc = Volume capabilities ${shared} not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported. For ReadWriteMany and ReadOnlyMany, use the StorageClass "shared" (provisioner ${fileDriver}).`;
-  for (const [name, value] of Object.entries(parameters)) {
+  for (const [name, value] of Object.entries(storageClass.parameters ?? {})) {
     if (name === 'csi.storage.k8s.io/fstype') {
       const only = isFile ? '9p' : 'ext4';
       if (value !== only)
@@ -74,13 +69,13 @@ export function volumeFor(
   const { namespace, name, uid, resourceVersion } = claim.metadata;
   const volume = volumeNameFor(claim);
   const wanted = requestedStorage(claim);
-  const driver = storageClass.provisioner;
+  const driver = driverFor(claim, storageClass);
   const topologies = storageClass.allowedTopologies ?? [];
   return {
     metadata: {
       name: volume,
       ...(labels && { labels }),
-      annotations: { [volumeAnnotations.provisionedBy]: driver },
+      annotations: { [volumeAnnotations.provisionedBy]: storageClass.provisioner },
       finalizers: [provisionerFinalizer],
     },
     spec: {

@@ -167,7 +167,7 @@ describe('PVCs and PVs', () => {
     await it.claim('later', { storageClassName: 'later' });
     await it.claim('cloud', { storageClassName: 'cloud' });
     await it.claim('local', { storageClassName: 'local' });
-    await it.claim('many', { accessModes: ['ReadWriteMany'] });
+    await it.claim('many', { accessModes: ['ReadWriteMany'], volumeMode: 'Block' });
     await cluster.run(3000);
     expect(new Set(Object.values(await it.claims()))).toEqual(new Set(['Pending']));
     expect(await it.eventsOf('none')).toEqual([
@@ -182,7 +182,7 @@ describe('PVCs and PVs', () => {
       'ProvisioningFailed: no volume plugin matched name: kubernetes.io/no-provisioner',
     ]);
     expect(await it.eventsOf('many')).toContain(
-      'ProvisioningFailed: failed to provision volume with StorageClass "standard": rpc error: code = InvalidArgument desc = Volume capabilities MULTI_NODE_MULTI_WRITER not supported. Only AccessModes[ReadWriteOnce, ReadWriteOncePod] supported. For ReadWriteMany and ReadOnlyMany, use the StorageClass "shared" (provisioner file.csi.drydock.dev).',
+      'ProvisioningFailed: failed to provision volume with StorageClass "standard": rpc error: code = InvalidArgument desc = volumeMode Block is not supported: a shared volume is a file system',
     );
     // Creating the missing StorageClass or PV requeues the PVC.
     await it.storageClass('standrad');
@@ -190,6 +190,20 @@ describe('PVCs and PVs', () => {
     await cluster.run(3000);
     expect(await it.claims()).toMatchObject({ none: 'Bound by-hand', typo: expect.stringMatching(/^Bound pvc-/) });
     expect(cluster.errors).toEqual([]);
+  });
+
+  test.each(['ReadWriteMany', 'ReadOnlyMany'])('the default class binds a %s PVC to a shared volume', async (mode) => {
+    const cluster = await start();
+    const it = new Volumes(cluster);
+    await it.claim('files', { accessModes: [mode] });
+    await cluster.run(3000);
+    expect(await it.claims()).toEqual({ files: expect.stringMatching(/^Bound pvc-/) });
+    expect(await cluster.list(persistentVolumes)).toMatchObject([
+      { spec: { storageClassName: 'standard', accessModes: [mode], csi: { driver: 'file.csi.drydock.dev' } } },
+    ]);
+    await cluster.do(cluster.client.delete(persistentVolumeClaims, { namespace: 'default', name: 'files' }));
+    await cluster.run(3000);
+    expect(await cluster.list(persistentVolumes)).toEqual([]);
   });
 
   test('only one of two PVCs binds to a PV; a PVC whose PV is deleted becomes Lost', async () => {

@@ -71,6 +71,7 @@ export function needsOf(objects: readonly KubeObject[], loaded: readonly string[
     const claims = kind === 'PersistentVolumeClaim' ? [object] : listOf(spec?.['volumeClaimTemplates']);
     if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'shared'))
       needs.add('a StorageClass named shared that supports ReadWriteMany, such as one for NFS');
+    else if (claims.some(isSharedByDefaultClass)) needs.add(`a StorageClass that supports the access modes of ${name}`);
     if (claims.some((claim) => at(claim, 'spec', 'storageClassName') === 'local-path'))
       needs.add("a StorageClass named local-path, such as that of Rancher's local-path-provisioner");
     const path = podSpecPath(kind);
@@ -98,4 +99,12 @@ function* needsOfPods(name: string, spec: Loose | undefined, loaded: readonly st
 function fullName(image: string): string {
   const reference = parseImageReference(image);
   return 'error' in reference ? image : formatImageReference(reference);
+}
+
+/** The default class of kind, k3d and most clouds cannot bind such a PVC. */
+function isSharedByDefaultClass(claim: unknown): boolean {
+  const className = at(claim, 'spec', 'storageClassName') ?? 'standard';
+  return (
+    className === 'standard' && listOf(at(claim, 'spec', 'accessModes')).some((mode) => String(mode).endsWith('Many'))
+  );
 }

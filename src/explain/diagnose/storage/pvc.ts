@@ -9,7 +9,6 @@ import type {
   Volume,
 } from '../../../api/generated/types.ts';
 import {
-  diskDriver,
   fileDriver,
   isBuiltInDriver,
   isShareable,
@@ -147,7 +146,7 @@ async function explainUnbound(
     return explainNoMatch(reader, claim, volumes, `${reason}, so it needs an existing PersistentVolume`);
   }
   const facts = unusedVolumes(claim, volumes);
-  if ([diskDriver, localPathProvisioner].includes(provisioner) && isShareable(claim)) {
+  if (provisioner === localPathProvisioner && isShareable(claim)) {
     return { ...stuckOn(notShareable(claim, storageClass, classes)), facts };
   }
   const failed = (await eventsAbout(reader, claim)).find(({ type }) => type === 'Warning');
@@ -184,12 +183,10 @@ function notShareable(claim: PersistentVolumeClaim, own: StorageClass, classes: 
   const names = classes.filter(({ provisioner }) => provisioner === fileDriver).map(({ metadata }) => metadata.name);
   const shared = names.includes('shared') ? 'shared' : names[0];
   const modes = formatList(claim.spec.accessModes?.filter((mode) => mode.endsWith('Many')) ?? []);
-  const isDisk = own.provisioner === diskDriver;
-  const storage = isDisk ? 'disks, which attach to one node at a time' : 'directories on a single node';
   const hint = shared ? ` The StorageClass ${code(shared)} supports that.` : '';
   const alternative = shared ? `storageClassName: ${shared}` : `a new StorageClass whose provisioner is ${fileDriver}`;
   return observed(
-    `It requests ${modes}, but the StorageClass ${code(own.metadata.name)} provisions ${storage}.${hint}`,
+    `It requests ${modes}, but the StorageClass ${code(own.metadata.name)} provisions directories on a single node.${hint}`,
     [field(claim, 'spec.accessModes', claim.spec.accessModes), provisionerField(own)],
     `Delete the PVC and create it again with ${alternative}, or with ReadWriteOnce.`,
     'kubectl get storageclass',
