@@ -30,11 +30,22 @@ export interface DockerControl {
   openAgent(): Promise<Duplex>;
   /** `ContainerHost.redirect` for a running container. */
   redirect(containerId: string, rules: RedirectRules): Promise<void>;
+  listDataVolumes(): Promise<DataVolumeList>;
   /** Creates the Docker volume of a disk or a shared volume, unless it exists. Resolves with its name. */
   createDisk(name: string): Promise<string>;
   /** Deletes a disk's or a shared volume's data. Does nothing if the engine does not have it. */
   removeDisk(name: string): Promise<void>;
 }
+
+/** The cluster's Docker volumes on the node's engine. */
+export interface DataVolumeList {
+  names: string[];
+  /** The volume with this node's hostPath files. `instance` changes if it is created again, and is unset without it. */
+  nodeFolder: { name: string; instance: string | undefined };
+}
+
+export const lostVolumeMessage = (name: string): string =>
+  `the Docker volume ${name} with its data no longer exists: to start with an empty volume, delete and recreate the PVC`;
 
 export interface HostedContainerInfo
   extends Required<Pick<ContainerHost, 'namespace' | 'pod' | 'container' | 'image' | 'command'>> {

@@ -74,6 +74,8 @@ export interface ContainerRuntime {
   imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }>;
 
   stats(): Promise<ContainerStats[]>;
+  /** Measures a container's writable layer, if that is not among its stats' `directories`. It can be slow. */
+  writableLayerBytes?(containerId: string): Promise<number>;
 }
 
 export type RuntimeErrorReason =

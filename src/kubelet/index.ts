@@ -55,6 +55,8 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
   const nodeInformer = informers.of(nodes, { fieldSelector: `metadata.name=${nodeName}` });
 
   const network = new NodeNetwork(os, options, () => {
+    // A Docker node can measure its disk only now.
+    infoReadAt = -Infinity;
     void nodeStatus.update();
     for (const pod of kubelet.workers.active())
       kubelet.workers.poke(pod.metadata.uid ?? '', { reason: 'network ready' });

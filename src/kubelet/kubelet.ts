@@ -306,6 +306,8 @@ export class Kubelet implements PodSyncer {
       recorder.event(pod, 'Warning', 'NetworkNotReady', `network is not ready: ${network}`);
       throw new Error(network);
     }
+    // A Docker host can reboot under a running kubelet, which empties the volumes in memory.
+    if (!readySandbox(runtimePod)) this.volumes.invalidate(uid);
     let refreshAt: number | undefined;
     try {
       refreshAt = await this.volumes.ensure(pod, this.inputs.payload(pod, status));

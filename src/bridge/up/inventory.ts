@@ -1,6 +1,6 @@
 // Finds, by their labels, the nodes and data volumes that clusters from `drydock up` have on an engine.
 
-import type { DockerClient } from '../../cri/docker/client/client.ts';
+import { type DockerClient, untilDone } from '../../cri/docker/client/client.ts';
 import { clusterLabel, kindLabel, nodeLabel } from '../../cri/docker/client/labels.ts';
 import { clusterLabelOf } from './state.ts';
 
@@ -29,9 +29,9 @@ export async function takeInventory(
 ): Promise<Inventory> {
   const filters = JSON.stringify({ label: [clusterLabel] });
   const [containers, networks, { Volumes }] = await Promise.all([
-    docker.json<Resource[]>('GET', '/containers/json', { query: { all: true, filters } }),
-    docker.json<Resource[]>('GET', '/networks', { query: { filters } }),
-    docker.json<{ Volumes: Resource[] | null }>('GET', '/volumes', { query: { filters } }),
+    docker.json<Resource[]>('GET', '/containers/json', { query: { all: true, filters }, ...untilDone }),
+    docker.json<Resource[]>('GET', '/networks', { query: { filters }, ...untilDone }),
+    docker.json<{ Volumes: Resource[] | null }>('GET', '/volumes', { query: { filters }, ...untilDone }),
   ]);
   const volumes = Volumes ?? [];
   const labelOf = ({ Labels }: Resource) => Labels[clusterLabel] ?? '';

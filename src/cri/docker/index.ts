@@ -86,6 +86,7 @@ export function createDockerNode(clock: Clock, options: DockerNodeOptions): Dock
       hostedContainers: (id) => hosted.list(id),
       openAgent: () => relayAgent(host),
       redirect: (id, redirects) => hosted.redirect(id, redirects),
+      listDataVolumes: () => volumes.list(),
       createDisk: (name) => volumes.createDisk(name),
       removeDisk: (name) => volumes.removeDisk(name),
     },

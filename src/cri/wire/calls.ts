@@ -28,6 +28,7 @@ export const runtimeCalls = [
   'removeImage',
   'imageFsInfo',
   'stats',
+  'writableLayerBytes',
 ] as const satisfies readonly (keyof ContainerRuntime)[];
 
 export const osCalls = [

@@ -19,6 +19,7 @@ const controlCalls = [
   'publishPorts',
   'hostedContainers',
   'redirect',
+  'listDataVolumes',
   'createDisk',
   'removeDisk',
 ] as const satisfies readonly (keyof DockerControl)[];

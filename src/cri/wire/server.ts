@@ -14,7 +14,10 @@ type Call = (...args: unknown[]) => Promise<unknown>;
 
 export function serveNode(runtime: ContainerRuntime & Partial<PodInspector>, os: NodeOs): Handler {
   const calls = new Map<string, Call>([
-    ...runtimeCalls.map((name): [string, Call] => [`/runtime/${name}`, (runtime[name] as Call).bind(runtime)]),
+    ...runtimeCalls.map((name): [string, Call] => [
+      `/runtime/${name}`,
+      async (...args) => (runtime[name] as Call | undefined)?.apply(runtime, args),
+    ]),
     ...osCalls.map((name): [string, Call] => [`/os/${name}`, (os[name] as Call).bind(os)]),
   ]);
   if (runtime.inspectPod) calls.set('/runtime/inspectPod', (runtime.inspectPod as Call).bind(runtime));

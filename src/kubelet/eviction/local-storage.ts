@@ -5,7 +5,7 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { formatQuantity, quantityOf } from '../../api/quantity.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
-import type { ContainerStats } from '../../cri/runtime.ts';
+import type { ContainerRuntime, ContainerStats } from '../../cri/runtime.ts';
 import { amountOf } from '../containers/resources.ts';
 
 const duLine = /^(?<kibibytes>\d+)\s+(?<path>.*)$/gm;
@@ -15,6 +15,7 @@ const decoder = new TextDecoder();
 
 export interface StorageInputs {
   os: Pick<NodeOs, 'run'>;
+  runtime: Pick<ContainerRuntime, 'writableLayerBytes'>;
   /** The directory of a pod's volume, if it is there. */
   volumePath(podUid: string, volume: string): string | undefined;
 }
@@ -36,7 +37,7 @@ interface StoragePart {
 
 /** `stats` carries each container's name from the pod spec. */
 export async function measureStorage(
-  { os, volumePath }: StorageInputs,
+  { os, runtime, volumePath }: StorageInputs,
   pods: readonly Pod[],
   stats: readonly (ContainerStats & { name: string })[],
 ): Promise<Map<string, PodStorage>> {
@@ -66,6 +67,11 @@ export async function measureStorage(
     for (const { kind, name, path } of own) {
       const size = sizes.get(path) ?? 0;
       sums[kind].set(name, (sums[kind].get(name) ?? 0) + size);
+      total += size;
+    }
+    for (const { containerId, name } of stats.filter(({ podUid }) => podUid === metadata.uid)) {
+      const size = (await runtime.writableLayerBytes?.(containerId)) ?? 0;
+      sums.containers.set(name, (sums.containers.get(name) ?? 0) + size);
       total += size;
     }
     out.set(metadata.uid ?? '', { total, ...sums });

@@ -17,7 +17,7 @@ import { evictionMessage, rankForEviction, type Scarce, usageOf } from './rankin
 
 export interface EvictionOptions {
   meter: UsageMeter;
-  runtime: Pick<ContainerRuntime, 'listContainers' | 'removeContainer'>;
+  runtime: Pick<ContainerRuntime, 'listContainers' | 'removeContainer' | 'writableLayerBytes'>;
   os: Pick<NodeOs, 'run' | 'disk' | 'pids'>;
   /** The machine's clock, because real memory is being monitored. */
   clock: Clock;

@@ -65,6 +65,11 @@ export class VolumeManager {
     return refreshAt;
   }
 
+  /** Makes the next `ensure` set up the pod's volumes again. Their files are kept, unless they were in memory and lost. */
+  invalidate(podUid: string): void {
+    this.pods.delete(podUid);
+  }
+
   async remove(podUid: string): Promise<void> {
     await this.claims.release(podUid);
     await this.os.removeVolumes(podUid);
@@ -196,7 +201,9 @@ export class VolumeManager {
         ? payload.files
         : payload.files.map((file) => ({ ...file, mode: file.mode | ownerAndGroupRead, gid }));
     if (!known?.files || !sameFiles(known.files, files)) {
-      const path = known?.path ?? (await this.os.volumePath(uid, volume.name, group));
+      // As upstream, only a ConfigMap's files are written to the node's disk.
+      const directory = volume.configMap ? group : { ...group, medium: 'Memory' as const };
+      const path = known?.path ?? (await this.os.volumePath(uid, volume.name, directory));
       await this.os.writeVolume(path, files);
       mounted.set(volume.name, { path, files, readonly: true });
     }

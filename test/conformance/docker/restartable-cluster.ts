@@ -1,5 +1,6 @@
 // A headless cluster of two nodes on a test engine, with a data directory and the real kubectl.
 
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,12 +48,24 @@ export class RestartableCluster extends KubectlClient {
   }
 
   /** Starts Drydock on the same data directory. Pods keep running meanwhile. */
-  async restart(settings: DockerSettings): Promise<void> {
-    await this.server?.stop();
+  async restart(settings: DockerSettings, meanwhile?: () => Promise<void>): Promise<void> {
+    await this.stop();
+    await meanwhile?.();
     const flags = [`--kubeconfig-out=${this.kubeconfig}`, `--data-dir=${join(this.folder, 'data')}`];
     this.server = await startTwoNodes(this.engine, this.folder, flags, { settings });
     await this.eventually('get nodes', /( Ready.*){2}/s);
     await this.eventually('get serviceaccount default', /default +\d/);
+  }
+
+  async stop(): Promise<void> {
+    await this.server?.stop();
+    this.server = undefined;
+  }
+
+  /** Runs `drydock down` for the stopped cluster. */
+  down(...flags: string[]): void {
+    const target = [`--data-dir=${join(this.folder, 'data')}`, `--docker=unix://${this.engine.socketPath}`];
+    execFileSync('node', ['scripts/drydock.mjs', 'down', ...target, ...flags], { env: this.kubectlEnv() });
   }
 
   protected kubectlEnv(): NodeJS.ProcessEnv {
@@ -68,7 +81,7 @@ export class RestartableCluster extends KubectlClient {
   }
 
   async close(): Promise<void> {
-    await this.server?.stop();
+    await this.stop();
     await this.engine.stop();
     rmSync(this.folder, { recursive: true, force: true });
   }

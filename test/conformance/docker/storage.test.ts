@@ -181,9 +181,7 @@ skipIf(missing).describe('volumes on Docker nodes', { timeout: 400_000 }, () => 
 
   test('a lost Docker volume is reported, and replaced only on request', async () => {
     const name = await volumeOf('data-db-0');
-    // The container of the same name keeps the volume in use.
-    for (const kind of ['containers', 'volumes'])
-      await cluster.engine.docker.json('DELETE', `/${kind}/${await dockerVolumeOf(name)}`);
+    await cluster.engine.docker.json('DELETE', `/volumes/${await dockerVolumeOf(name)}`);
     await cluster.kubectl('delete pod db-0');
     await cluster.eventually('describe pod db-0', /the Docker volume \S+ with its data no longer exists/);
     expect(await dockerVolumeOf(name)).toBeUndefined();

@@ -41,11 +41,12 @@ export function dockerMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
   };
   const publisher = startPortPublisher(env, publisherClients, control, node.ip);
   const location = storageLocation(plan, node);
-  const services = [
-    publisher,
+  const driverClients = {
     // The role disk-csi-driver is bound to this user.
-    startVolumeDriver(env, clientOf('system:kube-controller-manager', 'docker-volume-driver'), control, location),
-  ];
+    driver: clientOf('system:kube-controller-manager', 'docker-volume-driver'),
+    node: clientOf(`system:node:${node.name}`, 'docker-volume-driver'),
+  };
+  const services = [publisher, startVolumeDriver(env, driverClients, control, { nodeName: node.name, location })];
   const faults = new MachineFaults(control);
   Object.assign(machine.os, { clock: faults.clock });
   const programs = bindPrograms(env, node.programs);

@@ -16,16 +16,18 @@ import {
   newEventRecorder,
   persistentVolumes,
   type ReconcileContext,
-  type RestClient,
   storageLocationOf,
   WorkQueue,
 } from '../../../client/index.ts';
 import { isDisposable } from '../../../controllers/diskdriver/provision.ts';
 import type { DockerControl } from '../../../cri/docker-control.ts';
+import { sleep } from '../../../env/clock.ts';
 import type { Env, Running } from '../../../env/env.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { VolumeHealth, type VolumeHealthParts } from './volume-health.ts';
 
 const name = 'docker-volume-driver';
+const healthPeriodMs = 10_000;
 
 function nextStep(volume: PersistentVolume, location: string): 'create' | 'remove' | undefined {
   const { metadata, spec, status } = volume;
@@ -36,10 +38,11 @@ function nextStep(volume: PersistentVolume, location: string): 'create' | 'remov
 
 export function startVolumeDriver(
   env: Env,
-  client: RestClient,
-  control: Pick<DockerControl, 'createDisk' | 'removeDisk'>,
-  location: string,
+  clients: VolumeHealthParts['clients'],
+  control: Pick<DockerControl, 'createDisk' | 'removeDisk' | 'listDataVolumes'>,
+  { nodeName, location }: Pick<VolumeHealthParts, 'nodeName' | 'location'>,
 ): Running {
+  const client = clients.driver;
   const stopping = new AbortController();
   const recorder = newEventRecorder(env, client, { component: name, host: env.name });
   const informer = new InformerFactory(env, client).of(persistentVolumes);
@@ -65,6 +68,24 @@ export function startVolumeDriver(
       .catch(ignoreNotFound);
   }
 
+  async function monitorHealth(signal: AbortSignal): Promise<void> {
+    const { clock } = env;
+    const health = new VolumeHealth({
+      clock,
+      clients,
+      recorder,
+      control,
+      volumes: informer.lister,
+      nodeName,
+      location,
+    });
+    for (;;) {
+      await sleep(clock, healthPeriodMs, signal);
+      // The kubelet reports an engine or an API server that is down.
+      if (informer.hasSynced()) await health.check().catch(() => {});
+    }
+  }
+
   informer.addHandler({
     onAddOrUpdate(volume) {
       if (nextStep(volume, location)) queue.add(volume.metadata.name, causeOf(volume));
@@ -72,5 +93,6 @@ export function startVolumeDriver(
   });
   void informer.run(stopping.signal);
   void newController({ env, name, queue, reconcile }).run(stopping.signal);
+  monitorHealth(stopping.signal).catch(() => {}); // it was stopped
   return { stop: async () => stopping.abort() };
 }

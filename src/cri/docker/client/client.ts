@@ -41,6 +41,9 @@ export interface RequestOptions {
   timeout?: number;
 }
 
+/** For work that must finish however slow the engine is. */
+export const untilDone = { timeout: 0 } satisfies RequestOptions;
+
 /** The response to GET /version. */
 export interface EngineVersion {
   Version: string;

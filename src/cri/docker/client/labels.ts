@@ -10,10 +10,14 @@ export const sandboxLabel = 'dev.drydock.sandbox';
 export const addressLabel = 'dev.drydock.ip';
 /** Configuration from the kubelet that statuses must return, or that of a published port, as JSON. */
 export const configLabel = 'dev.drydock.config';
+/** On a data volume: tells it from an earlier one of the same name. */
+export const instanceLabel = 'dev.drydock.instance';
+/** On a volume that has another's files for a moment (storage/protected-volumes.ts): the other's name. */
+export const parkedLabel = 'dev.drydock.parked';
 
 /** The values of `kindLabel`. "node" is on the node's own container, network and volume. */
 export type ResourceKind =
-  'node' | 'sandbox' | 'container' | 'service-port' | 'host-port' | 'data' | 'volume-holder' | 'trial' | 'cleanup';
+  'node' | 'sandbox' | 'container' | 'service-port' | 'host-port' | 'data' | 'mount' | 'trial' | 'cleanup';
 
 export const labelsOf = (node: string, kind: ResourceKind) => ({
   [nodeLabel]: node,

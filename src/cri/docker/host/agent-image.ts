@@ -11,25 +11,23 @@ import { type DockerClient, ifExists } from '../client/client.ts';
 import { followProgress } from '../client/progress.ts';
 
 export const agentRepository = 'drydock/agent';
-const imageIds = new WeakMap<DockerClient, Promise<string>>();
+const agentImages = new WeakMap<DockerClient, AgentImage>();
 /** Serialized per engine: a concurrent import would remove the tag from the first one's image. */
 const imports = new Map<string, Serial>();
 
-/** The image's id; it is loaded if this engine does not have it. */
+/** The image's id; it is loaded if this engine does not have it, as after a prune. */
 export function ensureAgentImage(docker: DockerClient): Promise<string> {
-  let id = imageIds.get(docker);
-  if (!id) {
-    id = getOrInsert(imports, docker.socketPath, () => new Serial()).run(() => findOrImport(docker));
-    id.catch(() => imageIds.delete(docker));
-    imageIds.set(docker, id);
-  }
-  return id;
+  return getOrInsert(imports, docker.socketPath, () => new Serial()).run(() => findOrImport(docker));
+}
+
+interface AgentImage {
+  program: Uint8Array;
+  tag: string;
+  name: string;
 }
 
 /** The agent for the engine's architecture, and the image's name, which depends on it. Rejects if there is none. */
-export async function agentImage(
-  docker: Pick<DockerClient, 'json'>,
-): Promise<{ program: Uint8Array; tag: string; name: string }> {
+export async function agentImage(docker: Pick<DockerClient, 'json'>): Promise<AgentImage> {
   const { Os = 'linux', Arch } = await docker.json<{ Os?: string; Arch: string }>('GET', '/version');
   const packed = Os === 'linux' && programs[Arch];
   if (!packed)
@@ -43,7 +41,9 @@ export async function agentImage(
 }
 
 async function findOrImport(docker: DockerClient): Promise<string> {
-  const { program, tag, name } = await agentImage(docker);
+  const image = agentImages.get(docker) ?? (await agentImage(docker));
+  agentImages.set(docker, image);
+  const { program, tag, name } = image;
   const inspect = () => docker.json<{ Id: string }>('GET', `/images/${name}/json`);
   const found = await ifExists(inspect());
   if (found) return found.Id;

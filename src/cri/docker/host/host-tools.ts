@@ -2,28 +2,41 @@
 // the node's container.
 
 import { collect } from '../../../lib/encoding/bytes.ts';
-import { exitCodeOf } from '../../../machine/agent.ts';
+import { type Agent, exitCodeOf } from '../../../machine/agent.ts';
 import type { AgentStream } from '../../../machine/agent-stream.ts';
 import { type ExecOptions, RuntimeError } from '../../runtime.ts';
 import type { NodeContainer } from './node-container.ts';
 
 const environment = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'TERM=xterm'];
+const parentPidLine = /^PPid:\s+(?<pid>\d+)/m;
 const decoder = new TextDecoder();
 
+/** An agent that sees the host's processes. */
+export type HostAgent = Pick<NodeContainer, 'agent' | 'hostPid'>;
+
+/** The parent of a container's init process, which is in the engine's mount namespace. */
+export async function hostPidOf(agent: Agent, initPid: number): Promise<number> {
+  const [status] = await agent.read([`/proc/${initPid}/status`]);
+  return Number(parentPidLine.exec(decoder.decode(status))?.groups?.['pid']) || 1;
+}
+
+/** The path under which the agent finds a file of the host. */
+export const pathOnHost = ({ hostPid }: HostAgent, path: string): string => `/proc/${hostPid}/root${path}`;
+
 /** Starts a program on the host. */
-export function startOnHost({ agent, hostPid }: NodeContainer, { command, tty, stdin }: ExecOptions): AgentStream {
+export function startOnHost({ agent, hostPid }: HostAgent, { command, tty, stdin }: ExecOptions): AgentStream {
   const terminal = tty ? { terminal: { columns: 80, rows: 24 } } : {};
   return agent.exec({ command, env: environment, pid: hostPid, stdin, ...terminal });
 }
 
 /** Resolves with the standard output; rejects with the standard error. */
-export function runOnHost(node: NodeContainer, command: string[]): Promise<string> {
+export function runOnHost(node: HostAgent, command: string[]): Promise<string> {
   return outputOf(startOnHost(node, { command, tty: false, stdin: false }), command[0] ?? '');
 }
 
 /** Runs a subcommand of the agent (agent/pod-network.c, agent/volumes.c). Resolves and rejects as `runOnHost` does. */
 export function runAgent(
-  { agent, hostPid }: NodeContainer,
+  { agent, hostPid }: HostAgent,
   subcommand: 'pod-link' | 'node-link' | 'pod-routes' | 'nftables' | 'volume-group' | 'unpin',
   args: readonly (string | number)[],
   input?: Uint8Array,

@@ -4,22 +4,24 @@
 // session, even if it was closed during startup.
 
 import { type Clock, sleep } from '../../../env/clock.ts';
+import { Serial } from '../../../lib/async/serial.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerClient } from '../client/client.ts';
-import { filtersFor } from '../client/labels.ts';
+import { clusterLabel, filtersFor, kindLabel, nodeLabel } from '../client/labels.ts';
 import type { DockerNodeOptions } from '../index.ts';
 import { HostEthernet } from '../network/ethernet.ts';
 import { type NodeServices, openNodeServices } from '../network/node-services.ts';
 import { type Siblings, siblingsOn } from '../network/siblings.ts';
 import type { DockerSettings } from '../settings.ts';
 import { mountsOf } from '../storage/node-mounts.ts';
+import { type DockerVolume, protectVolumes } from '../storage/protected-volumes.ts';
 import { ensureAgentImage } from './agent-image.ts';
 import { type AgentSession, openAgent } from './agent-session.ts';
-import { sysctlSteps } from './host-tools.ts';
+import { pathOnHost, sysctlSteps } from './host-tools.ts';
 import { inspectNodeContainer, type NodeContainer, startNodeContainer } from './node-container.ts';
 import { claimNode, findOwnContainer, type Labels, refuseForeign } from './node-ownership.ts';
-import { type NodeNames, networkRequest, nodeNames, volumeRequest } from './node-requests.ts';
+import { type NodeNames, nodeNames, volumeRequest } from './node-requests.ts';
 import { killContainers, removeNodeResources } from './node-resources.ts';
 
 const reconnectDelayMs = 1000;
@@ -44,6 +46,8 @@ export class DockerHost {
   readonly cluster: string;
   readonly settings: DockerSettings;
   readonly siblings: Siblings;
+  /** Serializes changes of pinned mounts, because removing the last one also removes their directory. */
+  readonly pinChanges = new Serial();
   /** Whether the node's traffic must cross the cluster's switch. */
   impaired = false;
   private readonly clock: Clock;
@@ -111,14 +115,8 @@ export class DockerHost {
     const found = await this.docker.json<NetworkInspected[]>('GET', '/networks', {
       query: { filters: filtersFor(this.nodeName) },
     });
-    const same = found.some(({ IPAM }) => IPAM.Config?.[0]?.Subnet === config.podCidr);
-    if (!same) {
-      // Existing pods cannot move to another CIDR, so they are removed with the old network.
-      if (found.length > 0) await this.clear();
-      await this.docker.json('POST', '/networks/create', {
-        body: networkRequest(this.names, config.podCidr),
-      });
-    }
+    // Existing pods cannot move to another CIDR, so they are removed with the old network.
+    if (found.some(({ IPAM }) => IPAM.Config?.[0]?.Subnet !== config.podCidr)) await this.clear();
     this.network = config;
     await this.node();
   }
@@ -145,8 +143,8 @@ export class DockerHost {
   }
 
   /** The path under which the node's container finds a file of the host. */
-  pathInNode({ hostPid }: NodeContainer, path: string): string {
-    return `/proc/${hostPid}/root${path}`;
+  pathInNode(node: NodeContainer, path: string): string {
+    return pathOnHost(node, path);
   }
 
   /** The host directory with a pod's hosts, hostname and resolv.conf. */
@@ -157,6 +155,8 @@ export class DockerHost {
   private async start(): Promise<NodeContainer> {
     const { network } = this;
     if (!network) throw new RuntimeError('Unavailable', 'cni plugin not initialized: the node has no pod CIDR');
+    await this.siblings.volumeChanges.run(() => protectVolumes(this.docker, this.nodeName, (each) => this.uses(each)));
+    if (this.closed) throw closedError();
     const id = await startNodeContainer(this.docker, this.names, network, mountsOf(this));
     const session = await openAgent(this.docker, id);
     if (this.closed) {
@@ -176,6 +176,12 @@ export class DockerHost {
       session.close();
       throw error;
     }
+  }
+
+  /** Whether it is the node's own volume, or a data volume of its cluster. */
+  private uses({ Labels }: DockerVolume): boolean {
+    if (Labels?.[kindLabel] === 'data') return Labels[clusterLabel] === this.cluster;
+    return Labels?.[nodeLabel] === this.nodeName;
   }
 
   /** Opens the node's services for pods, and describes the running container. */
@@ -232,7 +238,7 @@ export class DockerHost {
     this.endSession();
     const remove = () => removeNodeResources(this.docker, this.nodeName);
     const isEphemeral = this.cluster === '';
-    // An ephemeral cluster's data volumes are removed with the node, so no other node may create a holder meanwhile.
+    // An ephemeral cluster's data volumes are removed with the node, so no other node may create one meanwhile.
     await (isEphemeral ? this.siblings.volumeChanges.run(remove) : remove());
   }
 }

@@ -3,15 +3,14 @@
 import type { Agent } from '../../../machine/agent.ts';
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import type { DockerClient } from '../client/client.ts';
-import { clusterLabel, configLabel } from '../client/labels.ts';
+import { clusterLabel, configLabel, filtersFor } from '../client/labels.ts';
 import { type BoundMount, checkSources } from '../storage/node-mounts.ts';
 import { ensureAgentImage } from './agent-image.ts';
 import type { AgentSession } from './agent-session.ts';
+import { hostPidOf } from './host-tools.ts';
 import { findOwnContainer, type InspectedNode, refuseSecondKubelet } from './node-ownership.ts';
-import { mountsLabel, type NodeNames, nodeRequest } from './node-requests.ts';
+import { mountsLabel, type NodeNames, networkRequest, nodeRequest } from './node-requests.ts';
 import { killContainers } from './node-resources.ts';
-
-const parentPidLine = /^PPid:\s+(?<pid>\d+)/m;
 
 /** The node's container as it runs now. */
 export interface NodeContainer {
@@ -28,7 +27,7 @@ export interface NodeContainer {
   network: Pick<NodeNetworkConfig, 'podCidr' | 'nodeIp'>;
 }
 
-/** Adopts or creates the container, and starts it unless it runs. Resolves with its ID. */
+/** Adopts or creates the container and its network, and starts it unless it runs. Resolves with its ID. */
 export async function startNodeContainer(
   docker: DockerClient,
   names: NodeNames,
@@ -37,16 +36,20 @@ export async function startNodeContainer(
 ): Promise<string> {
   const image = await ensureAgentImage(docker);
   let found = await findOwnContainer(docker, names);
+  // A prune removes the network of a stopped container, which then cannot start.
+  const networks = await docker.json<unknown[]>('GET', '/networks', { query: { filters: filtersFor(names.nodeName) } });
+  const hasNetwork = networks.length > 0;
   // It has another agent version or other mounts, or belongs to a cluster that no longer exists.
   const isOutdated = ({ Image, Config: { Labels } }: InspectedNode) =>
     Image !== image ||
     Labels?.[configLabel] !== mountsLabel(mounts) ||
     (Labels?.[clusterLabel] ?? '') !== names.cluster;
-  if (found && isOutdated(found)) {
+  if (found && (!hasNetwork || isOutdated(found))) {
     await docker.json('DELETE', `/containers/${found.Id}`, { query: { force: true, v: true } });
     found = undefined;
   }
   if (found) await refuseSecondKubelet(docker, names, found);
+  if (!hasNetwork) await docker.json('POST', '/networks/create', { body: networkRequest(names, network.podCidr) });
   const create = { query: { name: names.name }, body: nodeRequest(names, image, network, mounts) };
   const id = found?.Id ?? (await docker.json<{ Id: string }>('POST', '/containers/create', create)).Id;
   if (!found?.State.Running) {
@@ -66,8 +69,6 @@ export async function inspectNodeContainer(
   { agent, ended }: AgentSession,
 ): Promise<Omit<NodeContainer, 'network'>> {
   const { State, NetworkSettings } = await docker.json<InspectedNode>('GET', `/containers/${id}/json`);
-  const [status] = await agent.read([`/proc/${State.Pid}/status`]);
-  const parentPid = parentPidLine.exec(new TextDecoder().decode(status))?.groups?.['pid'];
   const ip = NetworkSettings.Networks[name]?.IPAddress ?? '';
-  return { id, agent, ended, hostPid: Number(parentPid) || 1, pid: State.Pid, ip };
+  return { id, agent, ended, hostPid: await hostPidOf(agent, State.Pid), pid: State.Pid, ip };
 }

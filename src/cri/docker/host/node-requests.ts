@@ -3,6 +3,7 @@
 import type { NodeNetworkConfig } from '../../node-os.ts';
 import { clusterLabel, configLabel, labelsOf } from '../client/labels.ts';
 import type { BoundMount } from '../storage/node-mounts.ts';
+import { protectedVolumeRequest, pruneProtection } from '../storage/protected-volumes.ts';
 
 /** Positions in the pod CIDR. */
 const gatewayOffset = 1;
@@ -24,15 +25,15 @@ export const nodeNames = (nodeName: string, cluster: string): NodeNames => ({
 const labelsFor = ({ nodeName, cluster }: NodeNames) => ({ ...labelsOf(nodeName, 'node'), [clusterLabel]: cluster });
 
 /** Holds the pods' files. */
-export const volumeRequest = (names: NodeNames) => ({ Name: names.name, Labels: labelsFor(names) });
+export const volumeRequest = (names: NodeNames) => protectedVolumeRequest(names.name, labelsFor(names));
 
-/** Makes the engine count a volume as in use. If the volume is missing, the engine creates it with these labels. */
-export const volumeMount = ({ Name, Labels }: { Name: string; Labels: Record<string, string> }) => ({
+/** Keeps `docker volume rm` from removing the node's volume. If that is missing, the engine creates it. */
+const volumeMount = (names: NodeNames) => ({
   Type: 'volume',
-  Source: Name,
+  Source: names.name,
   Target: '/volume',
   ReadOnly: true,
-  VolumeOptions: { NoCopy: true, Labels },
+  VolumeOptions: { NoCopy: true, Labels: labelsFor(names), DriverConfig: { Name: 'local', Options: pruneProtection } },
 });
 
 /** The node's uplink. Its subnet is the pod CIDR, so the engine masquerades what pods send to the internet. */
@@ -69,7 +70,7 @@ export const nodeRequest = (
     IpcMode: 'shareable',
     NetworkMode: names.name,
     Mounts: [
-      volumeMount(volumeRequest(names)),
+      volumeMount(names),
       ...mounts.map(({ source, root, readOnly }) => ({
         Type: 'bind',
         Source: source,

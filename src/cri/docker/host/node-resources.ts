@@ -1,22 +1,15 @@
 // Inspects, stops and removes what carries a node's label on an engine.
 
 import { posix } from 'node:path';
-import { DockerApiError, type DockerClient } from '../client/client.ts';
-import { filtersFor } from '../client/labels.ts';
-import { pinDirectory, removeMountedPodFiles, removePinnedMounts } from './mount-cleanup.ts';
+import { PrioritySemaphore } from '../../../lib/async/priority-semaphore.ts';
+import { DockerApiError, type DockerClient, ifExists, untilDone } from '../client/client.ts';
+import { filtersFor, kindLabel, nodeLabel } from '../client/labels.ts';
+import { listVolumes } from '../storage/protected-volumes.ts';
+import { withHostAgent } from './host-agent.ts';
+import { runAgent, runOnHost } from './host-tools.ts';
 
 const removalAttempts = 5;
-const busyMountPoint = /device or resource busy/;
-
-interface Volume {
-  Name: string;
-  Mountpoint: string;
-}
-
-interface Container {
-  Id: string;
-  Mounts: { Source: string }[] | null;
-}
+const maxConcurrentRemovals = 8;
 
 /** Whether a process is connected to this node container, and so acts as the node. */
 export async function hasRunningAgent(
@@ -45,51 +38,70 @@ export async function killContainers(docker: DockerClient, nodeName: string): Pr
   await Promise.all((await docker.json<{ Id: string }[]>('GET', '/containers/json', { query })).map(kill));
 }
 
-/** Removes the node's pods, their files, its published ports, its network and its container. */
+/**
+ * Removes the node's pods, their files, its published ports, its network and its container. It waits for the engine
+ * however long that takes.
+ */
 export async function removeNodeResources(docker: DockerClient, nodeName: string): Promise<void> {
-  const filters = filtersFor(nodeName);
-  const mountedDirectories = new Set<string>();
-  // Repeat, because containers may still have been in creation when the node was closed.
-  for (let attempts = 0; attempts < removalAttempts; attempts++) {
-    const query = { all: true, filters };
-    const containers = await docker.json<Container[]>('GET', '/containers/json', { query });
-    if (containers.length === 0) break;
-    for (const { Source } of containers.flatMap(({ Mounts }) => Mounts ?? []))
-      mountedDirectories.add(posix.dirname(Source));
-    await Promise.all(
-      containers.map(({ Id }) =>
-        ignoreRemoved(docker.json('DELETE', `/containers/${Id}`, { query: { force: true, v: true } })),
-      ),
-    );
-  }
-  const networks = await docker.json<{ Id: string }[]>('GET', '/networks', { query: { filters } });
-  for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`));
-  const { Volumes } = await docker.json<{ Volumes: Volume[] | null }>('GET', '/volumes', { query: { filters } });
-  for (const volume of Volumes ?? []) {
-    const hasPinnedMounts = mountedDirectories.has(pinDirectory(volume.Mountpoint));
-    if (hasPinnedMounts) await removePinnedMounts(docker, nodeName, volume.Mountpoint);
-    await removeVolume(docker, nodeName, volume);
+  await removeContainers(docker, nodeName);
+  const query = { filters: filtersFor(nodeName) };
+  const networks = await docker.json<{ Id: string }[]>('GET', '/networks', { query, ...untilDone });
+  for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`, untilDone));
+  const volumes = await listVolumes(docker, `${nodeLabel}=${nodeName}`);
+  for (const { Labels, Mountpoint } of volumes)
+    if (Labels?.[kindLabel] === 'node') await removeMounts(docker, nodeName, Mountpoint);
+  for (const { Name } of volumes) await removeVolume(docker, Name);
+}
+
+export function removeVolume(docker: DockerClient, name: string): Promise<void> {
+  return ignoreRemoved(docker.json('DELETE', `/volumes/${name}`, untilDone));
+}
+
+/** Holds a node's pinned mounts (storage/pinned-mounts.ts). The node's volume is at DATA_ROOT/volumes/NAME/_data. */
+export function pinDirectory(nodeVolume: string): string {
+  const name = posix.basename(posix.dirname(nodeVolume));
+  return posix.resolve(nodeVolume, '../../..', `${name}-mounts`);
+}
+
+/** Removes the pinned mounts and the volumes in memory. The engine cannot delete a mount point. */
+function removeMounts(docker: DockerClient, nodeName: string, nodeVolume: string): Promise<void> {
+  return withHostAgent(docker, nodeName, async (host) => {
+    await runAgent(host, 'unpin', [pinDirectory(nodeVolume), '']);
+    const script = 'for each in "$1"/pods/*/memory/*; do umount -l "$each"; done; rm -rf "$1/pods"';
+    await runOnHost(host, ['sh', '-c', script, 'sh', nodeVolume]);
+  });
+}
+
+/** Repeats, because containers may still have been in creation, and a busy engine gives up on a kill after 10 s. */
+async function removeContainers(docker: DockerClient, nodeName: string): Promise<void> {
+  const query = { all: true, filters: filtersFor(nodeName) };
+  const semaphore = new PrioritySemaphore(maxConcurrentRemovals);
+  for (let attempts = 1; attempts <= removalAttempts; attempts++) {
+    const containers = await docker.json<{ Id: string }[]>('GET', '/containers/json', { query, ...untilDone });
+    if (containers.length === 0) return;
+    const removals = containers.map(({ Id }) => semaphore.run('high', () => removeContainer(docker, Id)));
+    await Promise.allSettled(removals);
+    if (attempts === removalAttempts) await Promise.all(removals);
   }
 }
 
-async function removeVolume(docker: DockerClient, nodeName: string, { Name, Mountpoint }: Volume): Promise<void> {
-  const remove = () => ignoreRemoved(docker.json('DELETE', `/volumes/${Name}`, { query: { force: true } }));
+async function removeContainer(docker: DockerClient, id: string): Promise<void> {
+  const path = `/containers/${id}`;
   try {
-    await remove();
+    await ifExists(docker.json('DELETE', path, { query: { force: true, v: true }, ...untilDone }));
   } catch (error) {
-    if (!(error instanceof DockerApiError && busyMountPoint.test(error.message))) throw error;
-    await removeMountedPodFiles(docker, nodeName, Mountpoint);
-    await remove();
+    if (!isBeingRemoved(error)) throw error;
+    await ifExists(docker.json('POST', `${path}/wait`, { query: { condition: 'removed' }, ...untilDone }));
   }
 }
+
+const isBeingRemoved = (error: unknown) => error instanceof DockerApiError && /already in progress/.test(error.message);
 
 /** Ignores the error if the resource is already removed or being removed. */
 export async function ignoreRemoved(removal: Promise<unknown>): Promise<void> {
   try {
-    await removal;
+    await ifExists(removal);
   } catch (error) {
-    const alreadyRemoved =
-      error instanceof DockerApiError && (error.status === 404 || /already in progress/.test(error.message));
-    if (!alreadyRemoved) throw error;
+    if (!isBeingRemoved(error)) throw error;
   }
 }

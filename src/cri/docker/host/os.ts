@@ -23,6 +23,7 @@ import { httpProbe } from '../network/http-probe.ts';
 import type { NodeRules } from '../network/node-rules.ts';
 import type { DataVolumes } from '../storage/data-volumes.ts';
 import { prepareHostPath } from '../storage/host-paths.ts';
+import { unpin } from '../storage/pinned-mounts.ts';
 import { PodVolumes } from '../storage/pod-volumes.ts';
 import type { DockerHost } from './host.ts';
 import { runOnHost, startOnHost } from './host-tools.ts';
@@ -76,9 +77,8 @@ export class DockerOs implements NodeOs {
     return Number(dfSizeColumn.exec(output)?.groups?.['kibibytes'] ?? 0) * 1024;
   }
 
-  async configureNetwork(config: NodeNetworkConfig): Promise<void> {
-    await this.host.configure(config);
-    await this.volumes.holdAll();
+  configureNetwork(config: NodeNetworkConfig): Promise<void> {
+    return this.host.configure(config);
   }
 
   applyNftables(script: string): Promise<void> {
@@ -97,8 +97,10 @@ export class DockerOs implements NodeOs {
     return this.podVolumes.read(path, limitBytes);
   }
 
-  removeVolumes(podUid: string): Promise<void> {
-    return this.podVolumes.remove(podUid);
+  async removeVolumes(podUid: string): Promise<void> {
+    await this.podVolumes.remove(podUid);
+    // Those of containers that a prune has removed.
+    await unpin(this.host, `${podUid}.`);
   }
 
   setVolumeGroup(path: string, gid: number, onlyIfNeeded: boolean): Promise<void> {

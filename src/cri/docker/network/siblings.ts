@@ -24,7 +24,7 @@ export const siblingsOn = (socketPath: string, cluster: string): Siblings =>
 export class Siblings {
   /** Serializes changes of published ports, because the nodes compete for the engine's ports. */
   readonly portChanges = new Serial();
-  /** Serializes changes of data volumes, because a new holder's mount would recreate a volume that was just removed. */
+  /** Serializes changes of data volumes, which all nodes share. */
   readonly volumeChanges = new Serial();
   /** Shared, so that a new publisher can close those of a node that is frozen. */
   readonly engineRelays = new EngineRelays();

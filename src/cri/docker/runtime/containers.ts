@@ -38,7 +38,9 @@ export interface Inspected {
   Path: string;
   Args: string[];
   Config: { Labels: Record<string, string>; Tty: boolean; User: string; WorkingDir: string };
-  Mounts: { Source: string; Destination: string }[];
+  /** A volume has a `Name`. */
+  Mounts: { Source: string; Destination: string; Name?: string }[];
+  LogPath: string;
 }
 
 interface DockerStats {
@@ -138,7 +140,7 @@ export class DockerContainers {
   }
 
   /** Undefined if the container has exited in the meantime. */
-  async stats({ Id, Config }: Inspected): Promise<ContainerStats | undefined> {
+  async stats({ Id, Config, LogPath }: Inspected): Promise<ContainerStats | undefined> {
     const query = { stream: false, 'one-shot': true };
     const { cpu_stats: cpu, memory_stats: memory } = await this.docker
       .json<DockerStats>('GET', `/containers/${Id}/stats`, { query })
@@ -152,6 +154,8 @@ export class DockerContainers {
       podUid: podUidOf(Config.Labels),
       cpuUsageNanos: cpu.cpu_usage.total_usage,
       memoryWorkingSetBytes: Math.max(0, memory.usage - inactiveFileBytes),
+      // The log, and the file that it is rotated to.
+      directories: [LogPath, `${LogPath}.1`],
       throttling: cfs && {
         periods: cfs.periods,
         throttledPeriods: cfs.throttled_periods,

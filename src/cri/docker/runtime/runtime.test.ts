@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { exampleSandbox } from '../../testing/conformance-examples.ts';
+import { configLabel } from '../client/labels.ts';
 import type { DockerHost } from '../host/host.ts';
 import type { NodeRules } from '../network/node-rules.ts';
 import type { DockerContainers } from './containers.ts';
@@ -51,7 +52,8 @@ test('a sandbox stays if its files cannot be removed, so that the kubelet retrie
   const docker = { json: async (method: string, path: string) => void requests.push(`${method} ${path}`) };
   const node = () => Promise.reject(new Error('the agent went away'));
   const host = { docker, node, directory: async () => '/volumes/node/_data' };
-  const containers = { find: async () => ({}), of: async () => ['main'], forget: () => {} };
+  const sandbox = { Id: 'sandbox', State: {}, Config: { Labels: { [configLabel]: '{"metadata":{"uid":"uid"}}' } } };
+  const containers = { find: async () => sandbox, of: async () => ['main'], forget: () => {} };
   const clock = new ScaledClock();
   const runtime = runtimeOn(clock, host, containers);
   await expect(runtime.removePodSandbox('sandbox')).rejects.toThrow('the agent went away');

@@ -8,7 +8,7 @@ import type { Duplex } from '../../../lib/socket.ts';
 import type { PodInspection, PodInspector } from '../../inspection.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
-import { DockerApiError, type DockerClient } from '../client/client.ts';
+import { DockerApiError, type DockerClient, ifExists } from '../client/client.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
 import { ignoreRemoved } from '../host/node-resources.ts';
@@ -16,7 +16,7 @@ import { runsAgent, withPlaceholder } from '../hosted/placeholder.ts';
 import { HostPorts } from '../network/host-ports.ts';
 import type { NodeRules } from '../network/node-rules.ts';
 import { PodNetwork } from '../network/pod-network.ts';
-import { PinnedMounts } from '../storage/pinned-mounts.ts';
+import { type AdaptMounts, PinnedMounts } from '../storage/pinned-mounts.ts';
 import { containerName, containerRequest, resourceLimits, sandboxRequest } from './container-request.ts';
 import { type DockerContainers, type Inspected, sandboxConfigOf, sandboxStatus } from './containers.ts';
 import { followEvents } from './events.ts';
@@ -101,7 +101,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
     if (!sandbox) return;
     await Promise.all((await this.containers.of(podSandboxId)).map((id) => this.remove(id)));
     // Files first: the kubelet does not retry once the sandbox is gone.
-    await this.mounts.removeAllOf(podSandboxId);
+    await this.mounts.removeAllOf(sandboxStatus(sandbox));
     await this.setup.remove(podSandboxId);
     await this.remove(podSandboxId);
     this.inspector.forget(podSandboxId);
@@ -128,16 +128,16 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
     checkSandbox(this.host, pod);
     checkContainer(this.host, namespace, config);
     await this.setup.ensure(sandbox);
-    return this.mounts.withPinned(podSandboxId, namespace, config.mounts, (mounts) =>
-      this.createIn(sandbox, { ...config, mounts }),
+    return this.mounts.withPinned(sandboxStatus(sandbox), config.mounts, (mounts, adapt) =>
+      this.createIn(sandbox, { ...config, mounts }, adapt),
     );
   }
 
-  private async createIn(sandbox: Inspected, config: cri.ContainerConfig): Promise<string> {
+  private async createIn(sandbox: Inspected, config: cri.ContainerConfig, adapt: AdaptMounts): Promise<string> {
     const pod = sandboxConfigOf(sandbox);
     const image = await this.images.forContainer(config.image, config.command);
     const supported = await withSupportedPrivileges(this.host, config, runsAgent(config.command, image.config));
-    const body = containerRequest(await withPlaceholder(this.host, supported, image.config), {
+    const request = containerRequest(await withPlaceholder(this.host, supported, image.config), {
       image,
       nodeName: this.host.nodeName,
       sandboxId: sandbox.Id,
@@ -145,6 +145,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
       files: await this.host.podFiles(sandbox.Id),
       ...(await this.seccomp(config)),
     });
+    const body = { ...request, HostConfig: { ...request.HostConfig, Mounts: await adapt(request.HostConfig.Mounts) } };
     const { name, attempt } = config.metadata;
     const created = this.semaphore.run('high', () =>
       this.create(containerName(name, pod.metadata, attempt), body, image.platform),
@@ -215,7 +216,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
     const container = await this.containers.find(containerId);
     if (!container) return;
     await this.remove(containerId);
-    await this.mounts.removeSources(container.Mounts.map(({ Source }) => Source));
+    await this.mounts.removeSources(container.Mounts);
   }
 
   /** Also removes its anonymous volumes. */
@@ -330,6 +331,15 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
   /** Reports unlimited space, so that the kubelet never garbage-collects the host's images. */
   async imageFsInfo(): Promise<{ usedBytes: number; capacityBytes: number }> {
     return { usedBytes: 0, capacityBytes: Number.MAX_SAFE_INTEGER };
+  }
+
+  async writableLayerBytes(containerId: string): Promise<number> {
+    const container = await this.containers.find(containerId);
+    if (!container) return 0;
+    const sized = this.docker.json<{ SizeRw?: number }>('GET', `/containers/${containerId}/json`, {
+      query: { size: true },
+    });
+    return (await ifExists(sized))?.SizeRw ?? 0;
   }
 
   async stats(): Promise<cri.ContainerStats[]> {

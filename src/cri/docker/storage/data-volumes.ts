@@ -1,27 +1,22 @@
 // The Docker volumes that hold a learner's data: one for each disk or shared volume, and each node's own folder.
 // Invariant: those of a persistent cluster are removed only with their PersistentVolume, or on the user's request.
+// No prune removes them (protected-volumes.ts).
 
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import { type DataVolumeList, lostVolumeMessage } from '../../docker-control.ts';
 import { RuntimeError } from '../../runtime.ts';
-import { ifExists } from '../client/client.ts';
-import { clusterLabel, kindLabel, labelsOf } from '../client/labels.ts';
+import { clusterLabel, instanceLabel, kindLabel, labelsOf } from '../client/labels.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runOnHost } from '../host/host-tools.ts';
-import { ignoreRemoved } from '../host/node-resources.ts';
-import { holdVolumes, releaseVolume, requireRunningNode } from './volume-holders.ts';
-
-interface Volume {
-  Name: string;
-  Mountpoint: string;
-  Labels: Record<string, string> | null;
-}
-
-type OwnVolume = Volume & { Labels: Record<string, string> };
+import { removeVolume } from '../host/node-resources.ts';
+import { type DockerVolume, inspectVolume, listVolumes, protectedVolumeRequest } from './protected-volumes.ts';
 
 const validName = /^[\w.-]{1,120}$/;
 
 /** The start of the names of a cluster's data volumes. */
 export const dataVolumePrefix = (cluster: string): string => `drydock-${cluster || 'ephemeral'}-`;
+
+export const lostVolumeError = (name: string): RuntimeError => new RuntimeError('NotFound', lostVolumeMessage(name));
 
 export class DataVolumes {
   private readonly host: DockerHost;
@@ -30,15 +25,14 @@ export class DataVolumes {
     this.host = host;
   }
 
-  /** Keeps the volumes in use that a persistent cluster has from earlier runs, including those that no pod mounts. */
-  async holdAll(): Promise<void> {
-    const { docker, cluster } = this.host;
-    if (!cluster) return;
-    const query = { filters: JSON.stringify({ label: [`${kindLabel}=data`, `${clusterLabel}=${cluster}`] }) };
-    await this.exclusively(async () => {
-      const { Volumes } = await docker.json<{ Volumes: OwnVolume[] | null }>('GET', '/volumes', { query });
-      await holdVolumes(this.host, Volumes ?? []);
-    });
+  async list(): Promise<DataVolumeList> {
+    const { docker, nodeName } = this.host;
+    const volumes = await this.exclusively(() => listVolumes(docker, `${kindLabel}=data`));
+    const own = volumes.filter((volume) => this.isOwn(volume));
+    const name = this.nameOf(`files-${nodeName}`);
+    const folder = own.find(({ Name }) => Name === name);
+    const instance = folder && (folder.Labels?.[instanceLabel] ?? name);
+    return { names: own.map(({ Name }) => Name), nodeFolder: { name, instance } };
   }
 
   /** The directory on the host that stands for this node's file system. */
@@ -59,12 +53,7 @@ export class DataVolumes {
     const volumeName = this.nameOf(diskKey(name));
     return this.exclusively(async () => {
       const volume = await this.inspect(volumeName);
-      if (!this.isOwn(volume))
-        throw new RuntimeError(
-          'NotFound',
-          `the Docker volume ${volumeName} with its data no longer exists: to start with an empty volume, delete and recreate the PVC`,
-        );
-      await holdVolumes(this.host, [volume]);
+      if (!this.isOwn(volume)) throw lostVolumeError(volumeName);
       return filesIn(volume.Mountpoint);
     });
   }
@@ -73,9 +62,7 @@ export class DataVolumes {
     const { docker, siblings } = this.host;
     const volume = this.nameOf(diskKey(name));
     await siblings.volumeChanges.run(async () => {
-      if (!this.isOwn(await this.inspect(volume))) return;
-      await releaseVolume(docker, volume);
-      await ignoreRemoved(docker.json('DELETE', `/volumes/${volume}`));
+      if (this.isOwn(await this.inspect(volume))) await removeVolume(docker, volume);
     });
   }
 
@@ -89,7 +76,7 @@ export class DataVolumes {
     return dataVolumePrefix(this.host.cluster) + key;
   }
 
-  private isOwn(volume: Volume | undefined): volume is OwnVolume {
+  private isOwn(volume: DockerVolume | undefined): volume is DockerVolume {
     return volume?.Labels?.[kindLabel] === 'data' && volume.Labels[clusterLabel] === this.host.cluster;
   }
 
@@ -98,20 +85,21 @@ export class DataVolumes {
     const name = this.nameOf(key);
     let volume = await this.inspect(name);
     if (!volume) {
-      requireRunningNode(this.host);
+      // A volume that is created after its node's removal would never be removed.
+      if (!this.host.current) throw new RuntimeError('Unavailable', `the container of node ${nodeName} is not running`);
       // The node's label makes an ephemeral cluster's data go with the node.
-      const labels = { ...(cluster ? { [kindLabel]: 'data' } : labelsOf(nodeName, 'data')), [clusterLabel]: cluster };
-      await docker.json('POST', '/volumes/create', { body: { Name: name, Labels: labels } });
+      const kind = cluster ? { [kindLabel]: 'data' } : labelsOf(nodeName, 'data');
+      const labels = { ...kind, [clusterLabel]: cluster, [instanceLabel]: randomUUID() };
+      await docker.json('POST', '/volumes/create', { body: protectedVolumeRequest(name, labels) });
       volume = await this.inspect(name);
     }
     if (!this.isOwn(volume))
       throw new RuntimeError('AlreadyExists', `the engine has a volume "${name}" that is not this cluster's`);
-    await holdVolumes(this.host, [volume]);
     return volume.Mountpoint;
   }
 
-  private inspect(name: string): Promise<Volume | undefined> {
-    return ifExists(this.host.docker.json<Volume>('GET', `/volumes/${name}`));
+  private inspect(name: string): Promise<DockerVolume | undefined> {
+    return inspectVolume(this.host.docker, name);
   }
 }
 

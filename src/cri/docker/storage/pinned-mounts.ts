@@ -5,22 +5,38 @@
 
 import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
-import { Serial } from '../../../lib/async/serial.ts';
-import { type Mount, RuntimeError } from '../../runtime.ts';
+import { isWithin } from '../../node-files.ts';
+import { type Mount, type PodSandboxStatus, RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runAgent } from '../host/host-tools.ts';
-import { pinDirectory } from '../host/mount-cleanup.ts';
+import { pinDirectory } from '../host/node-resources.ts';
+import type { Inspected } from '../runtime/containers.ts';
 import { requireHostAccess } from '../runtime/host-access.ts';
 import { withNestedMounts, withPossiblePropagation } from './host-paths.ts';
-import { findInVolumes, runInVolume } from './volume-files.ts';
+import { bindsOwnFiles, type EngineMount, linkPrefix, linkTo, removeLinks } from './link-volumes.ts';
+import { findInVolumes, runInVolume, type VolumePath } from './volume-files.ts';
 
 /** The kubelet's directory for a termination message. A pod gets only the file, and so cannot replace it. */
 const terminationDirectory = /\/volumes\/termination-log\.[^/]+$/;
 
+/** Replaces the bind mounts that the engine would resolve in another file system. */
+export type AdaptMounts = (mounts: EngineMount[]) => Promise<EngineMount[]>;
+
+/** The names of mounts are POD_UID.SANDBOX_ID.RANDOM.INDEX, so that any of the first three selects some. */
+const prefixOf = ({ id, metadata }: PodSandboxStatus) => `${metadata.uid}.${id}.`;
+
+const directoryOf = async (host: DockerHost) => pinDirectory(await host.directory());
+
+/** Removes the mount points whose names start with `prefix`, and their link volumes. */
+export async function unpin(host: DockerHost, prefix: string): Promise<void> {
+  const [node, directory] = await Promise.all([host.node(), directoryOf(host)]);
+  await host.pinChanges.run(() => runAgent(node, 'unpin', [directory, prefix]));
+  await removeLinks(host.docker, prefix);
+}
+
 export class PinnedMounts {
   private readonly host: DockerHost;
-  /** Removing the last mount point also removes the directory. */
-  private readonly changes = new Serial();
+  private bindsWork: Promise<boolean> | undefined;
 
   constructor(host: DockerHost) {
     this.host = host;
@@ -28,31 +44,58 @@ export class PinnedMounts {
 
   /** Calls `create` with the mounts for the engine. Rejects if the pod may not have one of them. */
   async withPinned<T>(
-    sandboxId: string,
-    namespace: string,
+    sandbox: PodSandboxStatus,
     mounts: Mount[],
-    create: (mounts: Mount[]) => Promise<T>,
+    create: (mounts: Mount[], adapt: AdaptMounts) => Promise<T>,
   ): Promise<T> {
-    const prefix = `${sandboxId}.${randomUUID()}.`;
+    const prefix = `${prefixOf(sandbox)}${randomUUID()}.`;
+    let count = 0;
+    const nextName = () => prefix + count++;
     const pinned: Mount[] = [];
     try {
-      for (const [i, mount] of (await withNestedMounts(this.host, mounts)).entries())
-        pinned.push(await this.pin(mount, namespace, prefix + i));
-      return await create(pinned);
+      for (const mount of await withNestedMounts(this.host, mounts))
+        pinned.push(await this.pin(mount, sandbox.metadata.namespace, nextName()));
+      return await create(pinned, (binds) => this.adapt(sandbox.id, binds, nextName));
     } catch (error) {
-      await this.unpin(prefix).catch(() => {}); // they are also removed with the sandbox
+      await unpin(this.host, prefix).catch(() => {}); // they are also removed with the sandbox
       throw error;
     }
   }
 
-  /** Removes the mount points among the mount sources of a removed container. */
-  async removeSources(sources: readonly string[]): Promise<void> {
-    const directory = await this.directory();
-    for (const source of sources) if (posix.dirname(source) === directory) await this.unpin(posix.basename(source));
+  /** Removes the mount points of a removed container. */
+  async removeSources(mounts: Inspected['Mounts']): Promise<void> {
+    const directory = await directoryOf(this.host);
+    for (const { Source, Name } of mounts) {
+      const isLink = Name?.startsWith(linkPrefix);
+      if (!isLink && posix.dirname(Source) !== directory) continue;
+      const name = Name?.slice(linkPrefix.length) || posix.basename(Source);
+      return unpin(this.host, name.replace(/\d+$/, ''));
+    }
   }
 
-  removeAllOf(sandboxId: string): Promise<void> {
-    return this.unpin(`${sandboxId}.`);
+  removeAllOf(sandbox: PodSandboxStatus): Promise<void> {
+    return unpin(this.host, prefixOf(sandbox));
+  }
+
+  private async adapt(sandboxId: string, binds: EngineMount[], nextName: () => string): Promise<EngineMount[]> {
+    const { host } = this;
+    this.bindsWork ??= bindsOwnFiles(host, `${await host.podFiles(sandboxId)}/hostname`);
+    const bindsWork = await this.bindsWork.catch((error: unknown) => {
+      this.bindsWork = undefined;
+      throw error;
+    });
+    if (bindsWork) return binds;
+    const [pins, volumes] = [await directoryOf(host), posix.resolve(await host.directory(), '../..')];
+    const adapted: EngineMount[] = [];
+    for (const bind of binds) {
+      const { dir, base } = posix.parse(bind.Source);
+      if (dir === pins) adapted.push(await linkTo(host, bind.Source, bind));
+      else if (isWithin(dir, volumes))
+        adapted.push(await linkTo(host, await this.pinAs({ root: dir, volume: '', path: base }, nextName()), bind));
+      // A path of the host means what it does for `docker run`.
+      else adapted.push(bind);
+    }
+    return adapted;
   }
 
   private async pin(mount: Mount, namespace: string, name: string): Promise<Mount> {
@@ -67,17 +110,14 @@ export class PinnedMounts {
       throw new RuntimeError('InvalidArgument', `the volume at ${containerPath} has an invalid name`);
     }
     if (hostPath === source.root) return mount;
-    const target = `${await this.directory()}/${name}`;
-    await this.changes.run(() => runInVolume(this.host, 'pin', source, target));
+    const target = await this.pinAs(source, name);
     return { ...mount, hostPath: target, readonly: mount.readonly || Boolean(source.mount?.readOnly) };
   }
 
-  private async unpin(prefix: string): Promise<void> {
-    const [node, directory] = await Promise.all([this.host.node(), this.directory()]);
-    await this.changes.run(() => runAgent(node, 'unpin', [directory, prefix]));
-  }
-
-  private async directory(): Promise<string> {
-    return pinDirectory(await this.host.directory());
+  /** Resolves with the mount point. */
+  private async pinAs(source: VolumePath, name: string): Promise<string> {
+    const target = `${await directoryOf(this.host)}/${name}`;
+    await this.host.pinChanges.run(() => runInVolume(this.host, 'pin', source, target));
+    return target;
   }
 }

@@ -1,6 +1,7 @@
 // What the kubelet does to the volumes of pods on a Docker node. See NodeOs for the methods.
 // Invariant: without host access, no name in a pod's spec and no symlink in its volumes leads to a file of the host.
 
+import { posix } from 'node:path';
 import type { Agent } from '../../../machine/agent.ts';
 import { isWithin } from '../../node-files.ts';
 import type { VolumeDirectory, VolumeFile } from '../../node-os.ts';
@@ -21,6 +22,13 @@ function fileName(name: string): string {
 
 const podDirectory = (podUid: string) => `/pods/${fileName(podUid)}`;
 
+/**
+ * Mounts a tmpfs at $1 with the options $2, unless there is one: after a reboot only the directory is left. Earlier
+ * releases wrote Secrets to the disk, at $3.
+ */
+const mountMemory = `mkdir -p "$1" && rm -rf "$3" || exit
+[ "$(stat -c %d "$1")" != "$(stat -c %d "$1/..")" ] || mount -t tmpfs -o "$2" tmpfs "$1"`;
+
 export class PodVolumes {
   private readonly host: DockerHost;
   private readonly writers = new WeakMap<NodeContainer, Agent>();
@@ -36,6 +44,12 @@ export class PodVolumes {
     const path = (await this.host.directory()) + inVolume;
     // With the setgid bit, new files inherit the directory's group.
     const mode = gid === undefined ? '777' : '2777';
+    if (medium === 'Memory') {
+      const options = [`mode=${mode}`, ...(gid ? [`gid=${gid}`] : []), ...(sizeLimit ? [`size=${sizeLimit}`] : [])];
+      const onDisk = posix.resolve(path, '../../volumes', volume);
+      await runOnHost(node, ['sh', '-c', mountMemory, 'sh', path, options.join(), onDisk]);
+      return path;
+    }
     const nodePath = this.host.pathInNode(node, path);
     const exists = await node.agent.batch(['exists', nodePath, 'd']).then(
       () => true,
@@ -43,10 +57,6 @@ export class PodVolumes {
     );
     if (exists) return path;
     await node.agent.batch(['mkdir', nodePath, mode]);
-    if (medium === 'Memory') {
-      const options = `mode=${mode}${sizeLimit ? `,size=${sizeLimit}` : ''}`;
-      await runOnHost(node, ['mount', '-t', 'tmpfs', '-o', options, 'tmpfs', path]);
-    }
     if (gid !== undefined) await node.agent.batch(['chown', nodePath, '0', String(gid)]);
     return path;
   }

@@ -18,7 +18,7 @@ import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
 import type { ContainerConfig, Mount } from '../../runtime.ts';
 import { exampleContainer, exampleSandbox } from '../../testing/conformance-examples.ts';
-import { pinDirectory } from '../host/mount-cleanup.ts';
+import { pinDirectory } from '../host/node-resources.ts';
 import { createDockerNode, type DockerNode } from '../index.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../testing/engine.ts';
 

@@ -8,8 +8,9 @@ import { exitCodeOf } from '../../../machine/agent.ts';
 import { isWithin } from '../../node-files.ts';
 import { RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
-import { dataVolumePrefix } from './data-volumes.ts';
+import { dataVolumePrefix, lostVolumeError } from './data-volumes.ts';
 import { type BoundMount, mountAt, mountsOf } from './node-mounts.ts';
+import { inspectVolume } from './protected-volumes.ts';
 
 /** A path, split where pods begin to control it. */
 export interface VolumePath {
@@ -38,7 +39,18 @@ async function rootOf(host: DockerHost, path: string): Promise<string | undefine
   const [prefix, pattern] = isWithin(path, directory) ? [directory, podVolume] : [dataVolumes, dataVolume];
   const match = path.startsWith(prefix) && pattern.exec(path.slice(prefix.length));
   const root = match ? prefix + match[0] : undefined;
-  return root && root === posix.normalize(root) ? root : undefined;
+  if (!root || root !== posix.normalize(root)) return undefined;
+  if (pattern === dataVolume) await requireDataVolume(host, root.slice(0, root.lastIndexOf('/_data')));
+  return root;
+}
+
+/** The user can remove a volume by its name while a pod has it. */
+async function requireDataVolume(host: DockerHost, directory: string): Promise<void> {
+  const node = await host.node();
+  await node.agent.batch(['exists', host.pathInNode(node, directory), 'd']).catch(async (error: unknown) => {
+    const name = posix.basename(directory);
+    throw (await inspectVolume(host.docker, name)) ? error : lostVolumeError(name);
+  });
 }
 
 /** `path` is relative to `volume`. Undefined if that is not in one of the cluster's Docker volumes. */
