@@ -1,11 +1,15 @@
 // What users do to Docker while a cluster has data there. The tests build on each other.
 
 import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { prune } from '../../../src/cri/docker/testing/prune.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { noImage, publicDirectory } from '../../../src/machine/testing/image.ts';
 import { missing } from './kubectl.ts';
 import { pod, RestartableCluster } from './restartable-cluster.ts';
+
+const settings = { bundledImages: { directory: join(publicDirectory, 'images'), offline: true } };
 
 const claim = (name: string, spec: object = {}) => ({
   apiVersion: 'v1',
@@ -32,11 +36,11 @@ const lasting = {
 const inMemory = { secret: { secret: { secretName: 'password' } }, memory: { emptyDir: { medium: 'Memory' } } };
 const tokenDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-skipIf(missing).describe('data on Docker nodes', { timeout: 400_000 }, () => {
+skipIf(missing ?? noImage).describe('data on Docker nodes', { timeout: 400_000 }, () => {
   let cluster: RestartableCluster;
 
   beforeAll(async () => {
-    cluster = await RestartableCluster.open({});
+    cluster = await RestartableCluster.open(settings);
   }, 400_000);
   afterAll(() => cluster?.close(), 120_000);
 
@@ -51,9 +55,10 @@ skipIf(missing).describe('data on Docker nodes', { timeout: 400_000 }, () => {
 
   async function expectData(directories = [...Object.keys(lasting), 'scratch']): Promise<void> {
     const files = directories.map((name) => `/${name}/file`).join(' ');
-    await cluster.eventually(`exec db -- cat ${files}`, new RegExp(`^(rows\n){${directories.length}}$`));
+    await cluster.eventually(`exec db -c main -- cat ${files}`, new RegExp(`^(rows\n){${directories.length}}$`));
     expect(await cluster.sh('db', `stat -f -c %T /secret /memory ${tokenDirectory}`)).toBe('tmpfs\n'.repeat(3));
     expect(await cluster.sh('db', `cat /secret/key ${tokenDirectory}/namespace`)).toBe('sesame default');
+    await cluster.eventually('get deployment coredns --namespace=kube-system', / 2\/2 /);
   }
 
   test('a node reports its ephemeral storage as soon as it is Ready', async () => {
@@ -113,7 +118,7 @@ skipIf(missing).describe('data on Docker nodes', { timeout: 400_000 }, () => {
   });
 
   test('so does a stopped one', async () => {
-    await cluster.restart({}, async () => {
+    await cluster.restart(settings, async () => {
       await reboot();
       await prune(cluster.engine.docker);
     });
@@ -121,7 +126,7 @@ skipIf(missing).describe('data on Docker nodes', { timeout: 400_000 }, () => {
   });
 
   test('a prune after down leaves the PVs and hostPath files', async () => {
-    await cluster.restart({}, async () => {
+    await cluster.restart(settings, async () => {
       cluster.down();
       await prune(cluster.engine.docker);
     });

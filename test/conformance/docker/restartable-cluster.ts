@@ -77,7 +77,7 @@ export class RestartableCluster extends KubectlClient {
   }
 
   sh(name: string, script: string): Promise<string> {
-    return this.kubectl(['exec', name, '--', 'sh', '-c', script]);
+    return this.kubectl(['exec', '--quiet', name, '--', 'sh', '-c', script]);
   }
 
   async close(): Promise<void> {

@@ -237,6 +237,7 @@ skipIf(noEngine).describe('the volumes of Docker nodes', { timeout: 180_000 }, (
     await node.control.createDisk('db');
     const hostPath = await node.os.volumePath('uid', 'v', { medium: 'Memory' });
     const { id, sandbox } = await startPod(node, [{ hostPath, containerPath: '/data' }]);
+    expect(await volumes(), 'no link volumes on a plain engine').toHaveLength(2);
     node.close();
     const timeout = 200;
     class HastyClient extends DockerClient {
