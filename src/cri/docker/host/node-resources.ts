@@ -48,8 +48,9 @@ export async function removeNodeResources(docker: DockerClient, nodeName: string
   const networks = await docker.json<{ Id: string }[]>('GET', '/networks', { query, ...untilDone });
   for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`, untilDone));
   const volumes = await listVolumes(docker, `${nodeLabel}=${nodeName}`);
-  for (const { Labels, Mountpoint } of volumes)
-    if (Labels?.[kindLabel] === 'node') await removeMounts(docker, nodeName, Mountpoint);
+  const own = volumes.find(({ Labels }) => Labels?.[kindLabel] === 'node');
+  // An engine that cannot start the agent has no such mounts. If any remain, removing the volume fails.
+  if (own) await removeMounts(docker, nodeName, own.Mountpoint).catch(() => {});
   for (const { Name } of volumes) await removeVolume(docker, Name);
 }
 
