@@ -2,7 +2,7 @@
 // takes in by itself. The remaining container images are built last, and served as each is done.
 //
 //   npm start [-- --port=4173 --host=127.0.0.1 --open --course=../my-course --allow=registry.lan:5000 --registry-mirror=https://mirror.lan --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
-//   npm start -- up [flags], npm start -- down [flags]
+//   npm start -- up [flags], npm start -- down [flags], npm start -- doctor [flags]
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -74,6 +74,12 @@ async function up() {
   await upFrom(readUpFlags(parseFlags(words)), await bundled('src/cli/main.ts'), buildSiteForUp);
 }
 
+async function doctor() {
+  const { doctorFrom } = await load('src/cli/doctor.ts');
+  const { parseFlags } = await load('src/cli/dispatch.ts');
+  await doctorFrom(parseFlags(words), buildFirstImages);
+}
+
 async function start() {
   const served = servePage().catch(fail);
   await buildFirstImages();
@@ -92,4 +98,5 @@ const [command] = words;
 const onlyPrints = command === 'help' || words.some((word) => ['--help', '-h', '--version'].includes(word));
 if (command === 'down' || onlyPrints) await load('src/cli/main.ts');
 else if (command === 'up') await up().catch(fail);
+else if (command === 'doctor') await doctor().catch(fail);
 else await start();

@@ -97,6 +97,16 @@ const commands: Command[] = [
     run: async (call) => (await import('./down.ts')).down(call),
   },
   {
+    use: 'doctor',
+    short: 'Test whether a cluster works on your Docker engine, and print a report for a bug',
+    flags: [array('docker', "The engine's socket (default: that of the running cluster, or the one that docker uses)")],
+    notes: [
+      'It tests the running cluster of drydock up, or else a temporary one, which it removes.',
+      'Exit code: 0 if no check failed, 1 if one did, 2 if the state of the running cluster left one unverified.',
+    ],
+    run: pageCommands.doctor,
+  },
+  {
     use: 'class',
     short: 'Serve the page on the local network, with a progress board for the teacher',
     flags: [

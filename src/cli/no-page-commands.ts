@@ -13,6 +13,7 @@ export const pageCommands: typeof commands.pageCommands = {
   page: refuse('without a subcommand (see --help), it'),
   up: refuse('up'),
   upProcess: refuse('up'),
+  doctor: refuse('doctor'),
   class: refuse('class'),
   check: refuse('check'),
   export: refuse('export'),

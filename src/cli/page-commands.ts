@@ -9,6 +9,7 @@ export const pageCommands = {
   up: async (call: Call) => (await import('./up.ts')).up(call),
   /** The detached process that `up` starts. */
   upProcess: async () => (await import('./up-process.ts')).runDetached(),
+  doctor: async (call: Call) => (await import('./doctor.ts')).doctor(call),
   class: async (call: Call) => (await import('./class.ts')).serveClass(call),
   check: async (call: Call) => (await import('./check.ts')).checkCourse(call),
   export: async (call: Call) => (await import('./export.ts')).exportSite(call),

@@ -34,7 +34,7 @@ export function readServeDockerFlags(flags: Flags): DockerOptions | undefined {
 }
 
 /** `serve` needs no built page, so in a checkout it also accepts the folder from which the build copies the images. */
-function siteWithImages(): string | undefined {
+export function siteWithImages(): string | undefined {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
     const site = [join(folder, 'dist'), join(folder, 'public')].find((each) => existsSync(join(each, 'images')));
     if (site || existsSync(join(folder, 'package.json'))) return site;

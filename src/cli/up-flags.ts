@@ -78,7 +78,7 @@ export function readDownFlags(flags: Flags) {
   return { volumes: flags.bool('volumes'), socketPath: oneSocket(flags), dataDir: optional(flags, 'data-dir') };
 }
 
-function oneSocket(flags: Flags): string | undefined {
+export function oneSocket(flags: Flags): string | undefined {
   const [socket, ...others] = dockerSockets(flags.list('docker'));
   if (others.length > 0) throw new Error('--docker must name one engine, which runs all nodes');
   return socket;

@@ -107,7 +107,7 @@ async function check(request: EngineRequest, socketPath: string): Promise<Checke
   const nodeNames = nodeNamesOn(request, socketPath);
   const isLeftover = ([name, owner]: [string, string]) => {
     if (owner !== '') return owner === cluster && !nodeNames.includes(name);
-    return docker.nodes ? sharedNodeName.test(name) : nodeNames.includes(name);
+    return nodeNames.some((own) => sharedNodeName.test(own)) ? sharedNodeName.test(name) : nodeNames.includes(name);
   };
   const leftovers = [...(await ownersOfNodes(client))].filter(isLeftover).map(([name]) => name);
   const affected = [...new Set([...nodeNames, ...leftovers])];

@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { type ClusterConfig, workerNodes } from '../../cluster/config/config.ts';
 import type { StoredDockerCluster } from '../../cluster/storage/legacy/docker-cluster.ts';
 import { DockerClient } from '../../cri/docker/client/client.ts';
-import type { DockerSettings } from '../../cri/docker/settings.ts';
+import type { BundledImages, DockerSettings } from '../../cri/docker/settings.ts';
 import { every } from '../../env/clock.ts';
 import { ScaledClock } from '../../env/scaled-clock.ts';
 import { abortable } from '../../lib/async/abortable.ts';
@@ -15,6 +15,10 @@ import { Serial } from '../../lib/async/serial.ts';
 import { attempt, messageOf } from '../../lib/errors.ts';
 import { textResponse } from '../../lib/http/http-link.ts';
 import { openDockerLog } from '../docker/docker-log.ts';
+import { cleanUpSelfTest } from '../docker/self-test/clean-up.ts';
+import { hasFailed } from '../docker/self-test/results.ts';
+import { runSelfTest } from '../docker/self-test/self-test.ts';
+import { describeSelfTest } from '../docker/self-test/words.ts';
 import { writePrivateFile } from '../files/private-file.ts';
 import { type Headless, startHeadless } from '../headless/headless.ts';
 import { isLoopback } from '../site/hosts.ts';
@@ -23,6 +27,7 @@ import { routes } from '../site/routes.ts';
 import { openSite, type Site, type SiteOptions } from '../site/site.ts';
 import { loopback } from '../site/tab-proxy.ts';
 import { addContext, type Context, hasContext, removeContext } from '../site/user-kubeconfig.ts';
+import { commandLine } from './command-line.ts';
 import { upConfig } from './config.ts';
 import { UpEndpoint } from './endpoint.ts';
 import { takeInventory } from './inventory.ts';
@@ -73,6 +78,8 @@ export class UpRun {
   #hasTouchedEngine = false;
   #offerCluster = (_: Headless) => {};
   #migrated: Promise<void> | undefined;
+  #bundledImages: BundledImages | undefined;
+  #selfTestRemoved: Promise<void> | undefined;
 
   constructor(files: UpFiles, launch: Launch, print: (line: string) => void) {
     const { id, socketPath, settings, site, userKubeconfig } = launch;
@@ -148,6 +155,7 @@ export class UpRun {
       this.#publish({ phase: 'starting' });
     }
     this.#hasTouchedEngine = true;
+    this.#bundledImages = docker.bundledImages;
     const cluster = await startHeadless({
       // The last run's port keeps copies of the kubeconfig valid.
       port: (await isPortInUse(keys.port)) ? 0 : keys.port,
@@ -202,13 +210,20 @@ export class UpRun {
     }
   }
 
-  /** Rejects if the nodes do not become Ready, or if `signal` aborts. */
+  /** Rejects if the nodes do not become Ready, if a new cluster fails the self-test, or if `signal` aborts. */
   async waitUntilReady(signal: AbortSignal, onSlow: (obstacle: Obstacle) => void): Promise<void> {
     const docker = new DockerClient(this.#launch.socketPath);
     const wait = { api: this.#cluster!, docker, nodeNames: this.#nodeNames, clock: this.#clock, signal, onSlow };
     for (const warning of await waitUntilReady(wait)) this.#print(warning);
+    const { isNew } = this.#launch;
+    const results = await runSelfTest({ ...wait, isNew, bundledImages: this.#bundledImages });
     signal.throwIfAborted();
+    this.#print(describeSelfTest(results));
+    // A cluster that has been used starts in any case, so that its objects and data can be reached.
+    if (isNew && hasFailed(results))
+      throw new Error(`the self-test has failed. For a bug report, run: ${commandLine('doctor')}`);
     this.#publish({ phase: 'ready', isShown: this.#page!.endpoint.viewers > 0 });
+    this.#selfTestRemoved = cleanUpSelfTest(wait.api, this.#clock);
   }
 
   get isReady(): boolean {
@@ -217,7 +232,7 @@ export class UpRun {
 
   /** Pods keep running. Rejects if a new cluster cannot be removed from the engine. */
   async stop(): Promise<void> {
-    await Promise.all([this.#page?.endpoint.close(), this.#page?.site.close()]);
+    await Promise.all([this.#page?.endpoint.close(), this.#page?.site.close(), this.#selfTestRemoved]);
     await this.#cluster?.stop();
     this.#clock.close();
     if (this.#launch.isNew && !this.isReady) await this.#rollBack();

@@ -62,7 +62,7 @@ test('it is under 5 MB, has its notices, and needs neither other packages nor co
   expect(notices).not.toMatch(/^Licence: .*GPL/m);
 });
 
-test.each([[[]], [['up']], [['class']], [['check', '.']], [['export', 'site']]])(
+test.each([[[]], [['up']], [['doctor']], [['class']], [['check', '.']], [['export', 'site']]])(
   'drydock %j names the package that has the page',
   async (args) => {
     const { code, stderr } = await drydock(...args);

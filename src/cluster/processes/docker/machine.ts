@@ -55,6 +55,8 @@ export function dockerMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
     ...machine,
     runtime: hosted.runtime,
     kind: 'docker',
+    // Upstream's 1 s would delay a new Service and then its endpoints, although a sync here takes milliseconds.
+    proxy: { minSyncPeriodMs: 100 },
     routes: { 'published-ports': async () => Response.json(await publisher.ports()) },
     kubelet: { ...machine.kubelet, nodeLabels: { ...node.labels, [storageLabel]: location } },
     setDockerFaults: (changed) => faults.set(changed),

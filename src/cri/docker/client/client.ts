@@ -50,7 +50,7 @@ export interface EngineVersion {
   ApiVersion: string;
   Os: string;
   Arch: string;
-  Components?: { Name: string }[] | null;
+  Components?: { Name: string; Version?: string }[] | null;
 }
 
 /** The newest supported minor API version. An older engine's own version is used instead. */
