@@ -2,6 +2,7 @@
 
 import type { EtcdClient } from '../etcd/client/types.ts';
 import type { Duplex } from '../lib/socket.ts';
+import type { KeyPair } from '../lib/tls/index.ts';
 import type { AdmissionConfiguration } from './admission/configuration.ts';
 import type { AuditPolicy } from './audit/policy.ts';
 import type { CertificateVerifier, StaticToken, TokenAuthenticator } from './auth/authenticator.ts';
@@ -16,6 +17,17 @@ export interface ComponentServer {
   url: string;
   /** Default: the cluster network. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+
+/** How to connect to a Service's pod. */
+export interface ServiceTls {
+  serverName: string;
+  /** PEM certificates, in place of the system's trusted roots. */
+  ca?: string | undefined;
+  /** Accepts any certificate. */
+  insecure?: boolean | undefined;
+  /** The client certificate. */
+  keyPair?: KeyPair | undefined;
 }
 
 export interface ApiServerConfig {
@@ -62,8 +74,10 @@ export interface ApiServerConfig {
   writeAudit?: (lines: string) => void;
   /** Calls URL webhooks. `ca` (PEM) replaces the system's trusted roots. Default: the cluster network. */
   fetch?: (url: string, init: RequestInit, ca?: string) => Promise<Response>;
-  /** TLS over a connection to a webhook's Service. Default: lib/tls if there is a CA, and otherwise plain HTTP. */
-  secure?: (connection: Duplex, trust: { serverName: string; ca?: string }) => Promise<Duplex>;
+  /** TLS over a connection to the Service of a webhook or an APIService. Default: lib/tls, which has no roots. */
+  secure?: (connection: Duplex, tls: ServiceTls) => Promise<Duplex>;
+  /** --requestheader-client-ca-file, and the --proxy-client-cert-file that extension API servers get, with its key. */
+  frontProxy?: () => Promise<{ ca: string; keyPair: KeyPair }>;
   /** Schedules the delivery of watch events. A delay lets them be batched. Default: immediately. */
   pace?: (work: () => void, watchers: number, narrow: boolean) => void;
   /** Returns the current policy for injected faults, if there is one. */

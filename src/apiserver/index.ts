@@ -6,6 +6,7 @@ import { Admission } from './admission/admission.ts';
 import { builtInPlugins } from './admission/plugins/index.ts';
 import { optionalPlugins } from './admission/plugins/optional.ts';
 import { registrationStrategyFor } from './admission/registration-validation.ts';
+import { keepAuthenticationTrust } from './apiregistration/authentication-trust.ts';
 import { keepAvailability } from './apiregistration/availability.ts';
 import { keepApiServices } from './apiregistration/keeper.ts';
 import { apiServiceStrategyFor } from './apiregistration/strategy.ts';
@@ -109,6 +110,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
   const ranges = keepServiceRanges(core);
   const apiServices = keepApiServices(core);
   const availability = keepAvailability(core);
+  const authenticationTrust = keepAuthenticationTrust(core);
   const tokenSecrets = keepTokenSecrets(core);
   const events = expireEvents(store);
   const compactor = config.compactionInterval
@@ -126,6 +128,7 @@ export async function createApiServer(env: Env, config: ApiServerConfig): Promis
       ranges.stop();
       apiServices.stop();
       availability.stop();
+      authenticationTrust?.stop();
       tokenSecrets.stop();
       definitions.stop();
       cache.stop();

@@ -27,7 +27,7 @@ async function start(response: unknown = { resources: [tides] }) {
     return (await call('GET', `${apiServices}/v1.sea.example`)).body.status.conditions[0].reason;
   };
   const reasons = [await reason()];
-  await call('POST', '/api/v1/namespaces/default/services', { metadata: service, spec: { ports: [{ port: 443 }] } });
+  await call('POST', '/api/v1/namespaces/default/services', { metadata: service, spec: { ports: [{ port: 443, appProtocol: 'http' }] } });
   reasons.push(await reason(), (await call('GET', '/apis/sea.example/v1/tides')).code);
   await call('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
     metadata: { name: 'sea', labels: { 'kubernetes.io/service-name': 'sea' } },
@@ -59,6 +59,7 @@ test('only authorized requests are proxied, with identity headers set by the API
   expect((await call('GET', path, undefined, { 'x-remote-user': 'neptune' })).code).toBe(200);
   expect(heard.at(-1)).toContain(`GET ${path} HTTP/1.1`);
   expect(heard.at(-1)).toContain('x-remote-user: kubernetes-admin\r\n');
+  expect(heard.at(-1)).toContain('x-remote-group: system:masters\r\nx-remote-group: system:authenticated\r\n');
   expect(heard.at(-1)).not.toMatch(/neptune|authorization/);
   expect((await call('GET', path, undefined, { 'impersonate-user': 'guest' })).code).toBe(403);
 });

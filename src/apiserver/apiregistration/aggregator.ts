@@ -65,13 +65,19 @@ export async function requestRemote(
     headers.push(...values.map((value): [string, string] => [header, asBytes(value)]));
   addHeader('host', [host]);
   addHeader('x-remote-user', [user.name]);
+  if (user.uid) addHeader('x-remote-uid', [user.uid]);
   addHeader('x-remote-group', user.groups);
   for (const [key, values] of Object.entries(user.extra))
     addHeader(`x-remote-extra-${encodeURIComponent(key)}`, values);
-  // The Headers constructor rejects line breaks, which prevents header injection.
-  const sent = new Headers(headers);
+  // The Headers constructor rejects line breaks, which prevents header injection. The result is not sent, because it
+  // joins the groups with commas, which an extension server would take for one group.
+  new Headers(headers);
   const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
+  const ca = spec?.caBundle ? textOfBase64(spec.caBundle) : undefined;
+  const { keyPair } = (await core.config.frontProxy?.()) ?? {};
   const tcp = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, signal);
-  const connection = spec?.caBundle ? await secured(core, tcp, host, textOfBase64(spec.caBundle)) : tcp;
-  return exchangeHttp(connection, { method: request.method, path: url.pathname + url.search, headers: sent, body });
+  const isPlainHttp = endpoint.appProtocol === 'http' && ca === undefined;
+  const tls = { serverName: host, ca, insecure: spec?.insecureSkipTLSVerify, keyPair };
+  const connection = isPlainHttp ? tcp : await secured(core, tcp, tls);
+  return exchangeHttp(connection, { method: request.method, path: url.pathname + url.search, headers, body });
 }

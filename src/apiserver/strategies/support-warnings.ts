@@ -60,29 +60,14 @@ function annotationWarnings({ metadata }: KubeObject): string[] {
   });
 }
 
-function aggregationWarnings({ spec }: KubeObject): string[] {
-  const { service, caBundle, group } = (spec ?? {}) as Fields;
-  const message =
-    'Without a caBundle, Drydock calls this API server over plain HTTP, whereas a real cluster always uses TLS. An HTTP server therefore works only here, and an HTTPS server only there. For both, serve HTTPS and replace insecureSkipTLSVerify with spec.caBundle.';
-  // The resource metrics API is built in, so its Service is never called.
-  return service && !caBundle && group !== 'metrics.k8s.io' ? [message] : [];
-}
-
-/** The resources whose warnings do not come from the table of unused fields. */
-const specialWarnings = new Map([
-  ['ingresses.networking.k8s.io', annotationWarnings],
-  ['apiservices.apiregistration.k8s.io', aggregationWarnings],
-]);
-
 /** Adds these warnings to the strategy of a resource ("plural.group"). */
 export function withSupportWarnings(resource: string, strategy: Strategy): Strategy {
   const support = Object.values(kindSupport).find((area) => area[resource])?.[resource];
   const fields = rowsOf(resource);
   const { warnings } = strategy;
   const isIngress = resource === 'ingresses.networking.k8s.io';
-  const special = specialWarnings.get(resource);
-  if (!support?.missing && fields.rows.length === 0 && !special) return strategy;
-  const warningsOf = special ?? ((object: KubeObject) => fieldWarnings(fields, object));
+  if (!support?.missing && fields.rows.length === 0 && !isIngress) return strategy;
+  const warningsOf = isIngress ? annotationWarnings : (object: KubeObject) => fieldWarnings(fields, object);
   return {
     ...strategy,
     warnings(object, old) {

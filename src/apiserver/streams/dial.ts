@@ -6,6 +6,7 @@ import { openChannelConnection } from '../../lib/http/channel-connection.ts';
 import type { Duplex } from '../../lib/socket.ts';
 import { TlsError, type TlsFailure } from '../../lib/tls/errors.ts';
 import type { ConnectOptions, TlsConnection } from '../../lib/tls/index.ts';
+import type { ServiceTls } from '../config.ts';
 import type { RequestContext } from '../request/context.ts';
 import type { Core } from '../server/core.ts';
 import { passOn, requestKubelet } from './kubelet.ts';
@@ -35,7 +36,7 @@ const rejected = 'tls: failed to verify certificate: x509: certificate';
 export async function startTls(
   { env }: Pick<Core, 'env'>,
   connection: Duplex,
-  trust: Pick<ConnectOptions, 'serverName' | 'ca' | 'verify'>,
+  trust: Pick<ConnectOptions, 'serverName' | 'ca' | 'verify' | 'keyPair'>,
 ): Promise<TlsConnection> {
   const { connectTls } = await loadModule(() => import('../../lib/tls/index.ts'));
   const messages: Partial<Record<TlsFailure, string>> = {
@@ -51,18 +52,15 @@ export async function startTls(
   });
 }
 
-/** Starts TLS on a connection to a Service's pod, and verifies its certificate. */
-export async function secured(
-  core: Pick<Core, 'config' | 'env'>,
-  connection: Duplex,
-  serverName: string,
-  ca: string | undefined,
-): Promise<Duplex> {
+/** Starts TLS on a connection to a Service's pod. */
+export async function secured(core: Pick<Core, 'config' | 'env'>, connection: Duplex, tls: ServiceTls): Promise<Duplex> {
   const { config } = core;
-  if (config.secure) return config.secure(connection, { serverName, ...(ca !== undefined && { ca }) });
-  if (ca === undefined) return connection;
-  const secure = await startTls(core, connection, { serverName, ca });
-  if (secure.peer?.dnsNames.length) return secure;
+  if (config.secure) return config.secure(connection, tls);
+  const { insecure, ...trust } = tls;
+  const secure = await startTls(core, connection, { ...trust, verify: insecure || !tls.ca ? 'none' : 'full' });
+  if (insecure || (tls.ca && secure.peer?.dnsNames.length)) return secure;
   await secure.writable.abort();
-  throw new Error(`${rejected} relies on legacy Common Name field, use SANs instead`);
+  throw new Error(
+    tls.ca ? `${rejected} relies on legacy Common Name field, use SANs instead` : `${rejected} signed by unknown authority`,
+  );
 }

@@ -7,6 +7,7 @@ import { defaults } from '../../apiserver/config.ts';
 import { type ApiServer, startApiServer } from '../../apiserver/index.ts';
 import { adminUser } from '../../cluster/config/plan.ts';
 import type { InProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
+import { frontProxyOf } from '../../cluster/processes/front-proxy.ts';
 import { apiServerProcess } from '../../cluster/processes/kube-apiserver.ts';
 import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import type { Clock } from '../../env/clock.ts';
@@ -45,6 +46,7 @@ export function servedApiServer(options: ServeOptions, pkiOf: () => Pki, clock: 
       ],
       authenticate: options.authenticate,
       caBundle: authority.certificate,
+      frontProxy: frontProxyOf(env.clock, { authority }),
       frontKey,
       authorizationMode: options.authorizationMode,
       ...(admission && { admission }),

@@ -1,22 +1,16 @@
-// TLS clients for webhooks, over a node's connection or to a URL with a private CA.
+// TLS clients for webhooks and extension API servers, over a node's connection or to a URL with a private CA.
 //
-// Invariants: server certificates are always verified, against the given CA or else Node's roots; errors use the
-// wording of Go's crypto/tls, so that users can search for them.
+// Invariants: unless `insecure` is set, server certificates are verified against the given CA or else Node's roots;
+// errors use the wording of Go's crypto/tls, so that users can search for them.
 
 import { Duplex, Readable } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
+import type { ServiceTls } from '../../apiserver/config.ts';
 import { exchangeHttp } from '../../lib/http/fetch-client.ts';
 import type { Duplex as Connection } from '../../lib/socket.ts';
 
-export interface TlsTrust {
-  /** The name that the server's certificate must have. */
-  serverName: string;
-  /** PEM certificates. */
-  ca?: string | undefined;
-}
-
 /** Starts TLS over a raw connection. Rejects with Go's error message. */
-export async function secureConnection(connection: Connection, trust: TlsTrust): Promise<Connection> {
+export async function secureConnection(connection: Connection, trust: ServiceTls): Promise<Connection> {
   return handshake(connect({ socket: Duplex.fromWeb(connection as never), ...optionsOf(trust) }));
 }
 
@@ -40,10 +34,12 @@ export async function fetchWithCa(url: string, init: RequestInit, ca?: string): 
 
 const isAddress = (name: string) => /^[\d.]+$/.test(name) || name.includes(':');
 
-const optionsOf = ({ serverName, ca }: TlsTrust) => ({
+const optionsOf = ({ serverName, ca, insecure, keyPair }: ServiceTls) => ({
   // An IP address is not sent by SNI, but is still verified against the certificate.
   ...(isAddress(serverName) ? { host: serverName } : { servername: serverName }),
   ...(ca !== undefined && { ca }),
+  rejectUnauthorized: !insecure,
+  ...keyPair,
   minVersion: 'TLSv1.2' as const,
   ALPNProtocols: ['http/1.1'],
 });

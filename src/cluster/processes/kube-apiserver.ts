@@ -9,6 +9,7 @@ import { createEtcdClient } from '../../etcd/client/index.ts';
 import { validationDates } from '../../lib/async/date-steps.ts';
 import { nodeOfProcess, type ProcessRole, processes } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
+import { frontProxyOf } from './front-proxy.ts';
 import { onKill, type StartProcess } from './process.ts';
 
 /** The history available for rewinding. Each etcd member retains this much in memory and on disk. */
@@ -61,6 +62,7 @@ export const apiServerProcess =
       advertiseAddress: advertiseAddress.address,
       advertisePort: advertiseAddress.port,
       ...(plan.pki ? trusting(env, plan.pki.authority.certificate) : {}),
+      ...(plan.pki && { frontProxy: frontProxyOf(env.clock, plan.pki) }),
       storageGeneration: plan.launch?.generation,
       writeAudit: (lines) => host.log?.('audit', lines),
       ...settings?.options,

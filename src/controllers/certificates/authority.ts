@@ -102,12 +102,15 @@ export async function selfSigned(now: number, name: string, names: string[], add
 
 interface Issuer extends KeyPairPem {
   privateKey: CryptoKey;
+  publicKey: Uint8Array;
   subject: Uint8Array;
   keyId: Uint8Array;
 }
 
-async function createIssuer(now: number, name: string): Promise<Issuer> {
-  const { privateKey, publicKey, key } = await generateKeys();
+type Keys = Pick<Issuer, 'key' | 'privateKey' | 'publicKey'>;
+
+async function createIssuer(now: number, name: string, keys?: Keys): Promise<Issuer> {
+  const { privateKey, publicKey, key } = keys ?? (await generateKeys());
   const subject = der.distinguishedName(name);
   const keyId = await keyIdentifier(publicKey);
   const certificate = await sign(privateKey, {
@@ -122,7 +125,7 @@ async function createIssuer(now: number, name: string): Promise<Issuer> {
       der.subjectKeyIdentifier(keyId),
     ],
   });
-  return { certificate, key, privateKey, subject, keyId };
+  return { certificate, key, privateKey, publicKey, subject, keyId };
 }
 
 async function loadIssuer({ certificate, key }: KeyPairPem): Promise<Issuer> {
@@ -130,7 +133,16 @@ async function loadIssuer({ certificate, key }: KeyPairPem): Promise<Issuer> {
   const pkcs8 = pemBytes(key, 'PRIVATE KEY');
   if (!pkcs8) throw new Error('the key of a CA must be in PKCS #8 ("BEGIN PRIVATE KEY")');
   const privateKey = await crypto.subtle.importKey('pkcs8', pkcs8, algorithm, !extractable, ['sign']);
-  return { certificate, key, privateKey, subject, keyId: await keyIdentifier(publicKey) };
+  return { certificate, key, privateKey, publicKey, subject, keyId: await keyIdentifier(publicKey) };
+}
+
+/**
+ * A CA with the same key and another name. A chain is verified by name too, so neither vouches for the other's
+ * certificates. It need not be stored: the result of one call verifies what the result of another has issued.
+ */
+export async function siblingAuthority(now: number, saved: KeyPairPem, name: string): Promise<KeyPairPem> {
+  const { certificate, key } = await createIssuer(now, name, await loadIssuer(saved));
+  return { certificate, key };
 }
 
 /** Creates a CA, or loads a saved one. `now` is in milliseconds since the epoch. */

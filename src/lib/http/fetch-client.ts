@@ -19,7 +19,7 @@ const asUtf8 = (value: string) => (utf8Sequence.test(value) ? value : fieldValue
  */
 export async function exchangeHttp(
   duplex: Duplex,
-  request: { method: string; path: string; headers: Headers; body: Uint8Array },
+  request: { method: string; path: string; headers: Iterable<readonly [string, string]>; body: Uint8Array },
   amend?: (headers: Headers) => void,
 ): Promise<Response> {
   const connection = new HttpConnection(duplex, 'response', { lenient: true });

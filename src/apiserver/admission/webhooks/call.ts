@@ -67,8 +67,9 @@ export async function postJson(
         const host = `${name}.${namespace}.svc`;
         const endpoint = await pickEndpoint(core, context, namespace, name, String(port));
         const tcp = await dialFrom(core, context, endpoint.node, endpoint.address, endpoint.port, abort.signal);
-        const isPlainHttp = endpoint.appProtocol === 'http' && ca === undefined;
-        const connection = isPlainHttp ? tcp : await secured(core, tcp, host, ca);
+        // Without the system's roots, no certificate could be verified.
+        const isPlainHttp = ca === undefined && (endpoint.appProtocol === 'http' || !core.config.secure);
+        const connection = isPlainHttp ? tcp : await secured(core, tcp, { serverName: host, ca });
         const absolutePath = path.startsWith('/') ? path : `/${path}`;
         response = await exchangeHttp(connection, {
           method: 'POST',
