@@ -39,6 +39,16 @@ export interface HintContext {
   isEnabled(): Promise<boolean>;
 }
 
+export interface OnDemand {
+  /** Its manifests of these kinds are installed even while it does not run. */
+  kinds: readonly string[];
+  /** What starts it, for `addons list`. */
+  trigger: string;
+  /** The resources that `isNeeded` lists. */
+  inputs: readonly Resource[];
+  isNeeded(list: <T extends KubernetesObject>(resource: Resource<T>) => readonly T[]): boolean;
+}
+
 export interface Addon {
   name: string;
   /** The upstream release that it is compatible with. */
@@ -52,11 +62,8 @@ export interface Addon {
   default?: boolean;
   /** On bare machines it is not a default, because `kubeadm init` installs it. Its values override the context. */
   kubeadm?: boolean;
-  /**
-   * A new cluster with default add-ons gets only its manifests of these `kinds`. The first object of the `trigger`
-   * resource enables it.
-   */
-  onDemand?: { kinds: readonly string[]; trigger: Resource };
+  /** In a cluster with default add-ons, it runs only while it is needed. Its ports on localhost yield to any others. */
+  onDemand?: OnDemand;
   /** The ClusterRole that shows that it was installed by an earlier release, or from upstream's manifests. */
   markerRole?: string;
   /** Part of the nodes' networking: always enabled, and not listed. */

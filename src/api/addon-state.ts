@@ -17,6 +17,8 @@ export interface AddonSpec {
   state: 'enabled' | 'disabled' | 'on-demand';
   /** Incremented by every request. */
   generation: number;
+  /** With `enabled`: it was started on demand, and returns to `on-demand` when it is no longer needed. */
+  triggered?: boolean;
   /** With `disabled`: the user agreed to the deletion of their custom resources. */
   deleteResources?: boolean;
   /** The add-on's installation settings. */

@@ -72,6 +72,8 @@ export interface ServicePortRequest {
   containerPort?: number;
   /** Image names with localhost and this port refer to it, so the engine itself must reach it. */
   isRegistry?: boolean;
+  /** Any other port of the cluster takes its place on the loopback, whichever node publishes that. */
+  isPreemptible?: boolean;
 }
 
 export interface PublishedPort extends ServicePortRequest {

@@ -76,6 +76,8 @@ export interface ContainerRuntime {
   stats(): Promise<ContainerStats[]>;
   /** Measures a container's writable layer, if that is not among its stats' `directories`. It can be slow. */
   writableLayerBytes?(containerId: string): Promise<number>;
+  /** Separate from `stats`, which is polled and does not need these. */
+  ioStats(): Promise<ContainerIoStats[]>;
 }
 
 export type RuntimeErrorReason =
@@ -343,12 +345,35 @@ export interface Image {
   base?: { name: string; env: string[] };
 }
 
+export type TrafficStats = Record<'bytes' | 'packets' | 'errors' | 'dropped', number>;
+
+export interface InterfaceStats {
+  name: string;
+  receive: TrafficStats;
+  transmit: TrafficStats;
+}
+
+export interface DiskStats extends Record<'reads' | 'readBytes' | 'writes' | 'writtenBytes', number> {
+  /** Such as "/dev/sda". */
+  device: string;
+}
+
+/** Cumulative counters of a running container. The interfaces are those of its pod. */
+export interface ContainerIoStats {
+  containerId: string;
+  cgroup?: string | undefined;
+  interfaces: InterfaceStats[];
+  disks: DiskStats[];
+}
+
 export interface ContainerStats {
   containerId: string;
   podUid: string;
   /** Cumulative CPU time in nanoseconds. */
   cpuUsageNanos: number;
   memoryWorkingSetBytes: number;
+  /** Memory with all of the page cache, anonymous memory, and the page cache, if the runtime reports them. */
+  memory?: { usageBytes: number; rssBytes: number; cacheBytes: number };
   /** Cumulative CFS statistics, if the runtime reports them. */
   throttling?: { periods: number; throttledPeriods: number; throttledNanos: number };
   /** The path of its cgroup, if known. */

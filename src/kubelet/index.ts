@@ -178,6 +178,7 @@ export async function startKubelet(env: Env, options: KubeletOptions): Promise<R
       pods: () => podInformer.lister.list(),
       pod: (namespace, name) => statics.get(namespace, name) ?? podInformer.lister.get(namespace, name),
       runtimePod: (uid) => kubelet.cache.get(uid),
+      probeCounts: () => kubelet.probes.counts(),
       healthy: () => kubelet.runtimeProblem,
     }),
   );

@@ -74,7 +74,7 @@ export class Kubelet implements PodSyncer {
   runtimeProblem: string | undefined;
   private readonly parts: KubeletParts;
   private readonly service: RuntimeService;
-  private readonly probes: ProbeManager;
+  readonly probes: ProbeManager;
   private readonly volumes: VolumeManager;
   private readonly claims: ClaimVolumes;
   private readonly waits = new AttachWaits();

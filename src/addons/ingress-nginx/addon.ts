@@ -1,5 +1,6 @@
-import { ingresses } from '../../client/resources.ts';
+import { ingressClasses, ingresses } from '../../client/resources.ts';
 import type { Addon } from '../addon.ts';
+import { servedIngresses } from './classes.ts';
 
 export const ingressNginx: Addon = {
   name: 'ingress-nginx',
@@ -7,7 +8,12 @@ export const ingressNginx: Addon = {
   description: 'Ingress controller',
   aliases: ['ingress'],
   // An unused nginx would cost every cluster memory.
-  onDemand: { kinds: ['IngressClass'], trigger: ingresses },
+  onDemand: {
+    kinds: ['IngressClass'],
+    trigger: 'Ingress of its class',
+    inputs: [ingresses, ingressClasses],
+    isNeeded: (list) => servedIngresses(list(ingresses), list(ingressClasses)).length > 0,
+  },
   markerRole: 'ingress-nginx',
   ingressClass: 'nginx',
   manifests: async () => (await import('./manifests.ts')).manifests,

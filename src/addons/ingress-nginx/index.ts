@@ -20,6 +20,7 @@ import type { Env } from '../../env/env.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { podClient } from '../pod-client.ts';
 import { withDefaults } from './access.ts';
+import { servedIngresses } from './classes.ts';
 import { defaultCertificatePath, nginxConfig } from './config.ts';
 import { Configuration } from './configuration.ts';
 import { createDefaultCertificate } from './default-certificate.ts';
@@ -29,8 +30,6 @@ import { passwordsPath } from './location.ts';
 import { Nginx } from './nginx.ts';
 import { passwordsOf, sitesOf } from './routes.ts';
 
-const controllerName = 'k8s.io/ingress-nginx';
-const noClass = '';
 const debounceMs = 300;
 const retryDelayMs = 3000;
 const decode = (text: string | undefined) => (text ? atob(text) : '');
@@ -106,13 +105,7 @@ export async function startIngressNginx(env: Env, host: ContainerHost, apiServer
 
   async function sync(): Promise<void> {
     await ensureDefaultCertificate();
-    const classes = new Set(
-      all.classes.lister
-        .list()
-        .flatMap(({ metadata, spec }) => (spec?.controller === controllerName ? [metadata.name] : [])),
-    );
-    if (flags.watchesWithoutClass) classes.add(noClass);
-    const stored = all.ingresses.lister.list().filter((ingress) => classes.has(classOf(ingress)));
+    const stored = servedIngresses(all.ingresses.lister.list(), all.classes.lister.list(), flags.watchesWithoutClass);
     own = stored.map((ingress) => withDefaults(ingress, settings()));
     const wanted = new Set(own.flatMap(secretsOf));
     const certificates = all.secrets.lister
@@ -161,8 +154,6 @@ const keyOf = ({ metadata }: Secret) => `${metadata.namespace}/${metadata.name}`
 const pemOf = ({ data }: Secret) => `${decode(data?.['tls.crt'])}\n${decode(data?.['tls.key'])}\n`;
 const secretsOf = ({ metadata, spec }: Ingress) =>
   (spec?.tls ?? []).flatMap(({ secretName }) => (secretName ? `${metadata.namespace}/${secretName}` : []));
-const classOf = ({ metadata, spec }: Ingress) =>
-  spec?.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? noClass;
 
 async function publishAddress(client: RestClient, ingress: Ingress, ips: { ip: string }[]): Promise<void> {
   if (JSON.stringify(ingress.status?.loadBalancer?.ingress ?? []) === JSON.stringify(ips)) return;

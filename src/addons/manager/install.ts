@@ -87,7 +87,7 @@ async function requireNoOtherInstallation(client: RestClient, addon: Addon, desi
 
 const ownsSpec = ({ fieldsV1 }: ManagedFieldsEntry) => Object.hasOwn(fieldsV1 ?? {}, 'f:spec');
 
-/** Whether the user has edited a CRD's spec, or applied upstream's over it. */
+/** Whether the user has edited an object's spec, or applied upstream's over it. */
 export const isReplaced = ({ metadata }: Manifest): boolean =>
   metadata.managedFields?.some((entry) => entry.manager !== managerName && ownsSpec(entry)) ?? false;
 

@@ -32,6 +32,7 @@ import { formatTraceparent, type TraceContext } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Addon, Manifest, ManifestContext } from '../addon.ts';
 import { addons, withDependencies } from '../registry.ts';
+import { Demand } from './demand.ts';
 import { install } from './install.ts';
 import { legacyManifests, otherInstaller } from './legacy.ts';
 import { onLinuxNodes, requireLinuxNode } from './linux-nodes.ts';
@@ -51,7 +52,7 @@ interface Options {
   values?: Readonly<Record<string, object>> | undefined;
 }
 
-/** The work queue's key for the initial states. Its other keys are names of add-ons. */
+/** The work queue's key for the initial states and for demand. Its other keys are names of add-ons. */
 const initialKey = 'initial add-ons';
 /** Transient errors are reported as failures after this many in a row, which take about 10 s. */
 const maxQuietRetries = 11;
@@ -77,14 +78,14 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
   const informers = new InformerFactory(env, clientFor());
   const recorder = newEventRecorder(env, clientFor(), { component: managerName });
   const queue = new WorkQueue({ clock: env.clock });
-  /** On-demand add-ons whose kind has an object. */
-  const demanded = new Set<Addon>();
+  const demands = new Map<Addon, Demand>();
 
   async function reconcile(key: string, { trace, plan }: ReconcileContext): Promise<ReconcileResult | undefined> {
     const client = clientFor(trace);
     const addon = addons.find(({ name }) => name === key);
     if (!addon) {
-      await requestStates(client, (state) => initialRequests(client, state, options, demanded));
+      const recheckAfter = (milliseconds: number) => queue.addAfter(key, milliseconds);
+      await requestStates(client, (state) => automaticRequests(client, state, options, demands, recheckAfter));
       return;
     }
     const state = await readState(client);
@@ -140,38 +141,39 @@ export async function runAddonManager(env: Env, options: Options, signal: AbortS
     .addHandler({ onAdd: (state) => onChange(undefined, state), onUpdate: onChange });
   for (const addon of addons)
     if (options.defaults && addon.onDemand)
-      informers.of(addon.onDemand.trigger).addHandler({
-        onAdd(object) {
-          demanded.add(addon);
-          queue.add(initialKey, causeOf(object));
-        },
-      });
+      demands.set(
+        addon,
+        new Demand(env.clock, informers, addon, addon.onDemand, (cause) => queue.add(initialKey, cause)),
+      );
   if (options.defaults || options.enabled?.length) queue.add(initialKey);
   informers.start(signal);
   await newController({ env, name: managerName, queue, reconcile }).run(signal);
 }
 
-async function initialRequests(
+/** The requests for add-ons whose state the user has not chosen. */
+async function automaticRequests(
   client: RestClient,
   state: ConfigMap | undefined,
   { bare, defaults, enabled = [], disabled = [], values }: Options,
-  demanded: ReadonlySet<Addon>,
+  demands: ReadonlyMap<Addon, Demand>,
+  recheckAfter: (milliseconds: number) => void,
 ): Promise<Requests> {
   const configured = withDependencies(enabled);
   const requests: Requests = {};
   for (const addon of addons) {
-    const current = addonSpecOf(state, addon.name)?.state;
-    if (current && current !== 'on-demand') continue;
-    let next: AddonSpec['state'] | undefined;
-    if (configured.includes(addon)) next = 'enabled';
-    else if (disabled.includes(addon.name)) next = 'disabled';
-    else if (defaults && addon.default && !(bare && addon.kubeadm)) next = 'enabled';
-    else if (defaults && addon.onDemand) {
-      const installer = await otherInstaller(client, addon);
-      const isNeeded = installer ? installer === 'earlier release' && !current : demanded.has(addon);
-      next = isNeeded ? 'enabled' : 'on-demand';
+    const current = addonSpecOf(state, addon.name);
+    if (current && current.state !== 'on-demand' && !current.triggered) continue;
+    let next: Requests[string] | undefined;
+    if (configured.includes(addon)) next = { state: 'enabled' };
+    else if (disabled.includes(addon.name)) next = { state: 'disabled' };
+    else if (defaults && addon.default && !(bare && addon.kubeadm)) next = { state: 'enabled' };
+    else {
+      const decision = await demands.get(addon)?.decide(client, current, addonStatusOf(state, addon.name));
+      next = decision?.request;
+      if (decision?.recheckMs) recheckAfter(decision.recheckMs);
     }
-    if (next && next !== current) requests[addon.name] = { state: next, values: values?.[addon.name] };
+    if (next && (next.state !== current?.state || next.triggered !== current.triggered))
+      requests[addon.name] = { ...next, values: values?.[addon.name] };
   }
   return requests;
 }
@@ -196,7 +198,9 @@ async function sync(
   if (missing && isNew) throw new Waiting(`add-on ${missing}`);
   const manifests = spec.state === 'on-demand' ? all.filter(({ kind }) => addon.onDemand?.kinds.includes(kind)) : all;
   // Internal add-ons cannot be enabled by hand, so they are repaired at every start.
-  const repair = isNew || addon.internal === true;
+  // One that starts or stops on demand is not: a deleted IngressClass would return as the newest default.
+  const isRequested = isNew && spec.state === 'enabled' && !spec.triggered;
+  const repair = isRequested || addon.internal === true;
   const overwrite = isNew && spec.overwrite;
   return install(client, addon, manifests, objects ?? [], repair, overwrite);
 }

@@ -56,7 +56,7 @@ async function reportOf(client: RestClient, state: ConfigMap | undefined, addon:
   }
   if (spec.state === 'disabled') return { ...base, status: 'Disabled' };
   if (spec.state === 'on-demand')
-    return { ...base, status: 'OnDemand', message: `Starts with the first ${addon.onDemand?.trigger.kind}` };
+    return { ...base, status: 'OnDemand', message: `Starts with the first ${addon.onDemand?.trigger}` };
   // Deployments come before their Services.
   for (const blocker of objects.toReversed())
     if (!(await isServing(client, blocker)))

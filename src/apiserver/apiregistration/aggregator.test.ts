@@ -27,7 +27,10 @@ async function start(response: unknown = { resources: [tides] }) {
     return (await call('GET', `${apiServices}/v1.sea.example`)).body.status.conditions[0].reason;
   };
   const reasons = [await reason()];
-  await call('POST', '/api/v1/namespaces/default/services', { metadata: service, spec: { ports: [{ port: 443, appProtocol: 'http' }] } });
+  await call('POST', '/api/v1/namespaces/default/services', {
+    metadata: service,
+    spec: { ports: [{ port: 443, appProtocol: 'http' }] },
+  });
   reasons.push(await reason(), (await call('GET', '/apis/sea.example/v1/tides')).code);
   await call('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
     metadata: { name: 'sea', labels: { 'kubernetes.io/service-name': 'sea' } },
@@ -77,4 +80,5 @@ test('a backend with an invalid resource list stays out of discovery', async () 
   const { call, reasons } = await start({ resources: [{ name: 'tides', verbs: 7 }] });
   expect(reasons.at(-1)).toBe('FailedDiscoveryCheck');
   expect(JSON.stringify((await call('GET', '/apis')).body)).not.toContain('sea.example');
+  expect((await call('GET', '/apis/sea.example/v1/tides')).code).toBe(503);
 });

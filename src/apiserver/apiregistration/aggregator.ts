@@ -37,6 +37,9 @@ export function passOnToRemote(core: Dependencies, context: RequestContext): Pro
   // A background write is a dry run of text that is still being edited. The remote server might ignore dryRun.
   if (context.background && context.request.method !== 'GET')
     throw newBadRequest(`The extension API server ${webhookSkipped}`);
+  // A client that has had a response therefore also finds the API in discovery.
+  const isAvailable = remote.status?.conditions?.some(({ type, status }) => type === 'Available' && status === 'True');
+  if (!isAvailable) throw newServiceUnavailable('the server is currently unable to handle the request');
   return readBody(context.request).then((body) =>
     requestRemote(core, context, remote, body).catch((error) => {
       throw newServiceUnavailable(`error trying to reach service: ${messageOf(error)}`);

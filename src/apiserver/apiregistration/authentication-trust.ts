@@ -35,8 +35,15 @@ export function keepAuthenticationTrust(
       'requestheader-uid-headers': '["X-Remote-Uid"]',
       'requestheader-username-headers': '["X-Remote-User"]',
     };
-    if (published) await updateOwn<ConfigMap>(core, '', 'configmaps', name, '', (it) => void Object.assign(it, { data }), namespace);
-    else await ensure(core, '', 'configmaps', { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data });
+    if (published)
+      await updateOwn<ConfigMap>(core, '', 'configmaps', name, '', (it) => void Object.assign(it, { data }), namespace);
+    else
+      await ensure(core, '', 'configmaps', {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { namespace, name },
+        data,
+      });
   };
   return keep(core, { stamp: () => String(configMaps().entries.get(registry.key(namespace, name))?.revision), settle });
 }

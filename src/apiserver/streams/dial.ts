@@ -53,7 +53,11 @@ export async function startTls(
 }
 
 /** Starts TLS on a connection to a Service's pod. */
-export async function secured(core: Pick<Core, 'config' | 'env'>, connection: Duplex, tls: ServiceTls): Promise<Duplex> {
+export async function secured(
+  core: Pick<Core, 'config' | 'env'>,
+  connection: Duplex,
+  tls: ServiceTls,
+): Promise<Duplex> {
   const { config } = core;
   if (config.secure) return config.secure(connection, tls);
   const { insecure, ...trust } = tls;
@@ -61,6 +65,8 @@ export async function secured(core: Pick<Core, 'config' | 'env'>, connection: Du
   if (insecure || (tls.ca && secure.peer?.dnsNames.length)) return secure;
   await secure.writable.abort();
   throw new Error(
-    tls.ca ? `${rejected} relies on legacy Common Name field, use SANs instead` : `${rejected} signed by unknown authority`,
+    tls.ca
+      ? `${rejected} relies on legacy Common Name field, use SANs instead`
+      : `${rejected} signed by unknown authority`,
   );
 }

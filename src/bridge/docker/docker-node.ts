@@ -8,6 +8,7 @@ import { type ClusterPlan, tokenOf } from '../../cluster/config/plan.ts';
 import { dockerMachine } from '../../cluster/processes/docker/machine.ts';
 import type { Machine, MachineConfig } from '../../cluster/processes/node.ts';
 import { onKill, type ProcessHost } from '../../cluster/processes/process.ts';
+import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
 import { inputOf } from '../../cri/docker/client/streams.ts';
 import { createDockerNode } from '../../cri/docker/index.ts';
 import type { DockerSettings } from '../../cri/docker/settings.ts';
@@ -25,6 +26,8 @@ export interface DockerNodeOptions {
   settings: DockerSettings | undefined;
   /** Where this process serves the API over TLS. */
   gateway: { host: string; port: number };
+  /** The cluster's CA. */
+  authority: KeyPairPem;
   /** Called before each command is sent to the engine. */
   log: (command: string) => void;
   /** The ID of a persistent cluster, or else empty. */
@@ -37,7 +40,7 @@ export async function openLocalDockerMachine(
   plan: ClusterPlan,
   config: MachineConfig,
   host: ProcessHost,
-  { socketPath, podCidr, settings, gateway, log, cluster }: DockerNodeOptions,
+  { socketPath, podCidr, settings, gateway, authority, log, cluster }: DockerNodeOptions,
 ): Promise<Machine> {
   const peers = allNodes(plan.config).flatMap(({ name, runtime }) => (runtime === 'docker' ? [name] : []));
   const ethernet =
@@ -70,6 +73,7 @@ export async function openLocalDockerMachine(
     runtime: node.runtime,
     os: node.os,
     control: node.control,
+    authority,
     async stop() {
       ethernet?.close();
       node.close();

@@ -150,7 +150,7 @@ export async function startHeadless(
     const { kubeconfigOut } = options;
     if (kubeconfigOut) withErrorContext(kubeconfigOut, () => writeFileSync(kubeconfigOut, text, { mode: 0o600 }));
 
-    site = { cluster: id, gateway: { host: host.replace(/[[\]]/g, ''), port }, engines };
+    site = { cluster: id, gateway: { host: host.replace(/[[\]]/g, ''), port }, authority, engines };
     if (engines) {
       for (const line of (await import('./docker-plan.ts')).summaryOf(engines.engines, options)) print(line);
       await engines.removeLeftovers();
@@ -190,6 +190,7 @@ interface NodeSite {
   /** Its ID. */
   cluster: string;
   gateway: { host: string; port: number };
+  authority: Authority;
   engines: ReservedEngines | undefined;
 }
 
@@ -197,7 +198,7 @@ function headlessNode(options: ServeOptions, siteOf: () => NodeSite) {
   const { docker } = options;
   const { kubelet } = tuningFor(options);
   return nodeProcess(async (env, plan, node, _, host) => {
-    const { cluster, gateway, engines } = siteOf();
+    const { cluster, gateway, authority, engines } = siteOf();
     // Hollow nodes need no packet rules, and there may be thousands: a kube-proxy on each would only add load.
     if (!docker || !engines || node.runtime !== 'docker')
       return { ...hollowMachine(env, plan, node), kubelet, proxy: false };
@@ -208,6 +209,7 @@ function headlessNode(options: ServeOptions, siteOf: () => NodeSite) {
       settings: docker.settings,
       log: engines.log(node.name),
       gateway,
+      authority,
       cluster,
     });
   });

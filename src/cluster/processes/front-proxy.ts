@@ -17,13 +17,24 @@ type FrontProxy = NonNullable<ApiServerConfig['frontProxy']>;
  * The front proxy needs a CA of its own, or whoever got a certificate from the cluster's could claim to be any user.
  * Only kubeadm stores one.
  */
-export function frontProxyOf(clock: Clock, { authority, kubeadm }: Pick<ClusterPki, 'authority' | 'kubeadm'>): FrontProxy {
+export function frontProxyOf(
+  clock: Clock,
+  { authority, kubeadm }: Pick<ClusterPki, 'authority' | 'kubeadm'>,
+): FrontProxy {
   async function issue(): ReturnType<FrontProxy> {
-    const { openAuthority, siblingAuthority } = await loadModule(() => import('../../controllers/certificates/authority.ts'));
+    const { openAuthority, siblingAuthority } = await loadModule(
+      () => import('../../controllers/certificates/authority.ts'),
+    );
     const now = earliestDate(clock);
     return withCrypto(async () => {
-      const ca = await openAuthority(now, kubeadm?.frontProxy ?? (await siblingAuthority(now, authority, 'front-proxy-ca')));
-      const { certificate: cert, key } = await ca.issue({ commonName: frontProxyClientName, usages: ['clientAuth'] }, validityYears);
+      const ca = await openAuthority(
+        now,
+        kubeadm?.frontProxy ?? (await siblingAuthority(now, authority, 'front-proxy-ca')),
+      );
+      const { certificate: cert, key } = await ca.issue(
+        { commonName: frontProxyClientName, usages: ['clientAuth'] },
+        validityYears,
+      );
       return { ca: ca.certificate, keyPair: { cert, key } };
     });
   }

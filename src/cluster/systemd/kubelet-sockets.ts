@@ -1,28 +1,30 @@
-// The kubelet runs outside the guest. These sockets make its ports taken and visible there, as on a real node.
+// The kubelet runs outside the guest. These sockets serve its ports there, as on a real node.
 
 import type { NodePorts } from '../../cri/node-os.ts';
 import type { Env } from '../../env/env.ts';
 import { type FetchTarget, serveFetch } from '../../lib/http/fetch-server.ts';
 import { textResponse } from '../../lib/http/http-link.ts';
-import type { Duplex } from '../../lib/socket.ts';
+import type { ClusterPlan } from '../config/plan.ts';
+import { kubeletHttps } from '../processes/kubelet-https.ts';
 
 const apiPort = 10250;
 const healthPort = 10248;
 const healthPath = /^\/healthz(\?|$)/;
 
-/** The kubelet has no serving certificate and does not authenticate clients, so only the API server may use its API. */
-function hangUp({ readable, writable }: Duplex): void {
-  void Promise.allSettled([writable.close(), readable.cancel()]);
-}
-
 /** Listens until `signal` aborts. A port that another program has taken is left to it. */
-export async function openKubeletSockets(env: Env, ports: NodePorts, signal: AbortSignal): Promise<void> {
+export async function openKubeletSockets(
+  env: Env,
+  plan: ClusterPlan,
+  nodeIp: string,
+  ports: NodePorts,
+  signal: AbortSignal,
+): Promise<void> {
   const health: FetchTarget = async (path) =>
     healthPath.test(path)
       ? env.network.fetch(`http://${env.name}:${apiPort}/healthz`)
       : textResponse(404, '404 page not found');
   await Promise.allSettled([
-    ports.accept(apiPort, signal, hangUp),
+    ports.accept(apiPort, signal, kubeletHttps(env, plan, nodeIp)),
     ports.accept(healthPort, signal, (connection) => void serveFetch(env.clock, connection, health), '127.0.0.1'),
   ]);
 }

@@ -173,7 +173,7 @@ function createHost(env: Env, plan: ClusterPlan, options: KubeletOptions, files:
       const { ports } = options.os;
       if (ports) {
         loadModule(() => import('./kubelet-sockets.ts'))
-          .then(({ openKubeletSockets }) => openKubeletSockets(env, ports, stopping.signal))
+          .then(({ openKubeletSockets }) => openKubeletSockets(env, plan, options.nodeIp, ports, stopping.signal))
           .catch(() => {}); // the kubelet works without them
       }
       return {

@@ -387,6 +387,10 @@ export class HollowRuntime implements cri.ContainerRuntime, Sandboxes {
     return { usedBytes: 0, capacityBytes: 0 };
   }
 
+  async ioStats(): Promise<cri.ContainerIoStats[]> {
+    return [];
+  }
+
   /** Hollow containers use nothing. */
   async stats(): Promise<cri.ContainerStats[]> {
     return [...this.containers.values()]

@@ -17,6 +17,7 @@ import type {
   PodInspection,
   PodInspector,
 } from '../inspection.ts';
+import { readIoStats } from '../io-stats.ts';
 import { baseImageLabel } from '../official-images.ts';
 import * as cri from '../runtime.ts';
 import { imageVolumes } from './containers/bundle.ts';
@@ -357,6 +358,11 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     return { usedBytes: this.images.usedBytes(), capacityBytes: imageCapacity };
   }
 
+  async ioStats(): Promise<cri.ContainerIoStats[]> {
+    const running = this.containers.list().flatMap(({ status }) => (status.pid ? [status] : []));
+    return readIoStats(this.agent, '', running);
+  }
+
   async stats(): Promise<cri.ContainerStats[]> {
     const running = this.containers.list().filter((container) => container.stream);
     const names = ['cpu.stat', 'memory.current', 'memory.stat', 'pids.current', 'cpu.pressure'];
@@ -381,6 +387,11 @@ function containerStats(container: Container, readCgroupFile: (name: string) => 
     podUid: container.podSandbox.config.metadata.uid,
     cpuUsageNanos: Math.round(meteredMs * 1e6),
     memoryWorkingSetBytes: Math.max(0, counter('memory.current') - counter('memory.stat', /inactive_file (\d+)/)),
+    memory: {
+      usageBytes: counter('memory.current'),
+      rssBytes: counter('memory.stat', /^anon (\d+)/m),
+      cacheBytes: counter('memory.stat', /^file (\d+)/m),
+    },
     throttling: {
       periods: counter('cpu.stat', /nr_periods (\d+)/),
       throttledPeriods: counter('cpu.stat', /nr_throttled (\d+)/),

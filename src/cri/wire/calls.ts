@@ -29,6 +29,7 @@ export const runtimeCalls = [
   'imageFsInfo',
   'stats',
   'writableLayerBytes',
+  'ioStats',
 ] as const satisfies readonly (keyof ContainerRuntime)[];
 
 export const osCalls = [

@@ -5,6 +5,7 @@ import type { Container, Pod, Probe } from '../../api/generated/types.ts';
 import type { NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime, ContainerStatus } from '../../cri/runtime.ts';
 import type { Env } from '../../env/env.ts';
+import type { Labels } from '../../lib/exposition.ts';
 import { getOrInsert } from '../../lib/maps.ts';
 import type { ProbeVerdict, Verdicts } from '../pods/compute-actions.ts';
 import { allContainers, isRestartableInit } from '../pods/pod.ts';
@@ -30,9 +31,12 @@ interface ProbedPod {
   pod: Pod;
   /** The probe workers, keyed by container name and probe kind: "container kind". */
   workers: Map<string, ProbeWorker>;
+  /** How often each had each result, keyed by "container kind verdict". */
+  counts: Map<string, { labels: Labels; count: number }>;
 }
 
 const title: Record<ProbeKind, string> = { liveness: 'Liveness', readiness: 'Readiness', startup: 'Startup' };
+const resultLabel = { success: 'successful', failure: 'failed', error: 'unknown' };
 
 export class ProbeManager {
   private readonly options: ProbeManagerOptions;
@@ -45,7 +49,7 @@ export class ProbeManager {
   /** Starts any missing probe workers, and gives existing ones the latest version of the pod. */
   addPod(pod: Pod): void {
     const uid = pod.metadata.uid ?? '';
-    const entry = getOrInsert(this.pods, uid, () => ({ pod, workers: new Map() }));
+    const entry = getOrInsert(this.pods, uid, () => ({ pod, workers: new Map(), counts: new Map() }));
     entry.pod = pod;
     for (const { container, kind } of allContainers(pod)) {
       if (kind === 'ephemeral' || (kind === 'init' && !isRestartableInit(container))) continue;
@@ -127,12 +131,30 @@ export class ProbeManager {
           'EmulationAllowanceExceeded',
           `The container has computed for too long without passing its ${kind} probe, which no longer allows for emulation`,
         ),
-      onResult: (_, result) => this.recordResult(entry.pod, container, kind, result),
+      onResult: (_, result) => this.recordResult(entry, container, kind, result),
       onVerdict: (containerId, verdict) => this.changed(uid, entry, container, kind, containerId, verdict),
     });
   }
 
-  private recordResult(pod: Pod, container: Container, kind: ProbeKind, result: ProbeResult): void {
+  /** The samples of prober_probe_total. */
+  counts(): [Labels, number][] {
+    const all = [...this.pods.values()].flatMap(({ counts }) => [...counts.values()]);
+    return all.map(({ labels, count }) => [labels, count]);
+  }
+
+  private recordResult({ pod, counts }: ProbedPod, container: Container, kind: ProbeKind, result: ProbeResult): void {
+    const { namespace, name, uid } = pod.metadata;
+    getOrInsert(counts, `${container.name} ${kind} ${result.verdict}`, () => ({
+      labels: {
+        container: container.name,
+        namespace,
+        pod: name,
+        pod_uid: uid,
+        probe_type: title[kind],
+        result: resultLabel[result.verdict],
+      },
+      count: 0,
+    })).count++;
     if (result.verdict === 'failure')
       this.options.event(pod, container, 'Warning', 'Unhealthy', `${title[kind]} probe failed: ${result.message}`);
     else if (result.verdict === 'error')

@@ -17,6 +17,7 @@ async function scrape(path: string): Promise<string[]> {
   ];
   const runtime = {
     stats: async () => stats,
+    ioStats: async () => [],
     listContainers: async () => [
       { id: 'new', image: 'redis', startedAt: 2000, labels } as Partial<ContainerStatus>,
       { id: 'old', image: 'redis', startedAt: 1000, labels },

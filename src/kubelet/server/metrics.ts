@@ -1,4 +1,4 @@
-// GET /metrics, /metrics/cadvisor and /metrics/resource. Upstream: pkg/kubelet/metrics and cAdvisor.
+// GET /metrics, /metrics/cadvisor, /metrics/resource and /metrics/probes. Upstream: pkg/kubelet/metrics and cAdvisor.
 // Unlike upstream's, samples have no timestamps: Prometheus runs on a node whose clock can differ from the cluster's,
 // and would drop them as out of bounds.
 
@@ -7,9 +7,10 @@ import { expositionType, formatFamily, type Labels, type Sample } from '../../li
 import { linuxResources } from '../containers/resources.ts';
 import { findSpecContainer } from '../pods/pod.ts';
 import type { MeasuredContainer, NodeStats, StatsProvider } from '../stats/provider.ts';
+import { type ContainerWithIo, diskFamilies, networkFamilies } from './cadvisor-io.ts';
 import { HttpError, type ServerParts } from './parts.ts';
 
-type Measured = MeasuredContainer & { limits?: LinuxContainerResources };
+type Measured = ContainerWithIo & { limits?: LinuxContainerResources };
 
 /** A container has no sample if `read` returns undefined. */
 type ContainerFamily = [name: string, help: string, read: (container: Measured) => number | undefined];
@@ -25,6 +26,12 @@ const usageFamilies: ContainerFamily[] = [
   [cpuUsage, 'CPU time used.', (c) => seconds(c.cpuUsageNanos)],
   ['container_memory_working_set_bytes', 'Memory in use, without inactive cache.', (c) => c.memoryWorkingSetBytes],
   ['container_start_time_seconds', 'Unix time of the start.', (c) => Math.floor(c.status.startedAt / 1000)],
+];
+
+const memoryFamilies: ContainerFamily[] = [
+  ['container_memory_cache', 'Page cache, in bytes.', (c) => c.memory?.cacheBytes],
+  ['container_memory_rss', 'Anonymous memory, in bytes.', (c) => c.memory?.rssBytes],
+  ['container_memory_usage_bytes', 'Memory in use, with all of its cache.', (c) => c.memory?.usageBytes],
 ];
 
 const limitFamilies: ContainerFamily[] = [
@@ -65,22 +72,29 @@ function limitsOf(parts: ServerParts, { namespace, pod: podName, podUid, name }:
   return linuxResources(pod, { ...container, resources: status?.resources ?? container.resources }, Infinity);
 }
 
-function cadvisorMetrics(parts: ServerParts, { containers }: NodeStats): string[] {
+const cadvisorLabels = ({ name, cgroup, io, status, namespace, pod }: ContainerWithIo, metric?: string): Labels => ({
+  container: name,
+  ...(metric === cpuUsage && { cpu: 'total' }),
+  id: cgroup ?? io?.cgroup,
+  image: status.image,
+  name: status.id,
+  namespace,
+  pod,
+});
+
+async function cadvisorMetrics(parts: ServerParts, stats: StatsProvider): Promise<string[]> {
+  const [usage, ioStats] = await Promise.all([stats.read(), parts.runtime.ioStats()]);
+  const ioById = new Map(ioStats.map((io) => [io.containerId, io]));
+  const containers = usage.containers.map((container) => ({
+    ...container,
+    limits: limitsOf(parts, container),
+    io: ioById.get(container.containerId),
+  }));
   const machine = parts.machine();
   return [
-    ...containerFamilies(
-      [...usageFamilies, ...limitFamilies],
-      containers.map((container) => ({ ...container, limits: limitsOf(parts, container) })),
-      ({ name, cgroup, status, namespace, pod }, metric) => ({
-        container: name,
-        ...(metric === cpuUsage && { cpu: 'total' }),
-        id: cgroup,
-        image: status.image,
-        name: status.id,
-        namespace,
-        pod,
-      }),
-    ),
+    ...containerFamilies([...usageFamilies, ...memoryFamilies, ...limitFamilies], containers, cadvisorLabels),
+    ...diskFamilies(containers, cadvisorLabels),
+    ...networkFamilies(containers),
     family('machine_cpu_cores', 'Logical CPUs.', [[{}, machine.cpu]]),
     family('machine_memory_bytes', 'Installed memory.', [[{}, machine.memoryBytes]]),
   ];
@@ -119,11 +133,16 @@ async function kubeletMetrics({ runtime, nodeName }: ServerParts): Promise<strin
   ];
 }
 
+const probeMetrics = (parts: ServerParts): string[] => [
+  family('prober_probe_total', 'Probes by type and result.', parts.probeCounts()),
+];
+
 /** @param path what follows /metrics/ */
 export async function metricsResponse(parts: ServerParts, stats: StatsProvider, path: string): Promise<Response> {
   let families: string[];
   if (path === '') families = await kubeletMetrics(parts);
-  else if (path === 'cadvisor') families = cadvisorMetrics(parts, await stats.read());
+  else if (path === 'cadvisor') families = await cadvisorMetrics(parts, stats);
+  else if (path === 'probes') families = probeMetrics(parts);
   else if (path === 'resource') families = resourceMetrics(await stats.read());
   else throw new HttpError(404, '404 page not found');
   return new Response(families.join(''), { headers: { 'Content-Type': expositionType } });

@@ -5,6 +5,7 @@ import type { PodInspector } from '../../cri/inspection.ts';
 import type { NodeInfo, NodeOs } from '../../cri/node-os.ts';
 import type { ContainerRuntime } from '../../cri/runtime.ts';
 import type { Clock } from '../../env/clock.ts';
+import type { Labels } from '../../lib/exposition.ts';
 import type { RuntimePod } from '../pods/runtime-pod.ts';
 import type { UsageMeter } from '../stats/usage.ts';
 
@@ -21,6 +22,7 @@ export interface ServerParts {
   pods(): Pod[];
   pod(namespace: string, name: string): Pod | undefined;
   runtimePod(uid: string): RuntimePod | undefined;
+  probeCounts(): [Labels, number][];
   /** The health check error, or undefined if healthy. */
   healthy(): string | undefined;
 }

@@ -1,8 +1,8 @@
 // The kubelet API on port 10250: upstream's logs, exec, attach, port-forward, pods, stats, metrics and health
 // endpoints, plus /dial, which opens a TCP connection from the node for the API server's proxy. Upstream:
 // pkg/kubelet/server.
-// Invariants: errors are plain text with upstream's status codes; requests are not authenticated, because only the API
-// server and the sandbox can reach the port.
+// Invariants: errors are plain text with upstream's status codes; requests are not authenticated here, because all
+// clients but the API server and the sandbox come through auth.ts.
 
 import { RuntimeError } from '../../cri/runtime.ts';
 import { loadModule } from '../../env/load-module.ts';
@@ -21,6 +21,8 @@ import { statsSummary } from './stats.ts';
 import { streamDuplex, streamProcess } from './streaming.ts';
 
 const defaultMaxPods = 110;
+/** Upstream's limit for writing a response. */
+const runTimeoutSeconds = 4 * 3600;
 
 export function kubeletHandler(parts: ServerParts): Handler {
   const dials = new DialLog(parts.clock);
@@ -87,6 +89,8 @@ async function route(parts: ServerParts, dials: DialLog, stats: StatsProvider, r
     case 'dial':
       return dial(parts, url.searchParams, request, dials);
     case 'run':
+      // Permission to read must not be enough to run a command.
+      if (request.method !== 'POST') throw new HttpError(405, '405: Method Not Allowed');
       return run(parts, rest, url.searchParams);
     case 'inspect':
       return inspect(parts, dials, rest);
@@ -200,8 +204,7 @@ function portOf(query: URLSearchParams): number {
 async function run(parts: ServerParts, path: string[], query: URLSearchParams): Promise<Response> {
   const { status } = runningContainer(parts, path);
   const command = (query.get('cmd') ?? '').split(' ').filter((word) => word !== '');
-  const noTimeout = 0;
-  const result = await parts.runtime.execSync(status.id, command, noTimeout);
+  const result = await parts.runtime.execSync(status.id, command, runTimeoutSeconds);
   const output = concat([result.stdout, result.stderr]);
   if (result.exitCode !== 0)
     throw new HttpError(

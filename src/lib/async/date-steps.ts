@@ -81,7 +81,8 @@ export const validationDates = (clock: DateSource): ValidationDates => ({
 });
 
 /** A date that has passed for the cluster and for the outside world, from which a certificate for both can be valid. */
-export const earliestDate = (clock: DateSource): number => Math.min(clock.now(), clock.timeSync?.realDate() ?? Infinity);
+export const earliestDate = (clock: DateSource): number =>
+  Math.min(clock.now(), clock.timeSync?.realDate() ?? Infinity);
 
 export const isNotYetValid = (notBefore: number, { now, realDate = now }: ValidationDates): boolean =>
   notBefore > Math.max(now, realDate);

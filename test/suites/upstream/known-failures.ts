@@ -39,7 +39,7 @@ const onAnyNodes: KnownFailure[] = [
 const onLinuxNodes: KnownFailure[] = [
   {
     test: 'Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator',
-    reason: 'Aggregation: an extension API server gets no client certificate. Speed: it must start within 60 s',
+    reason: 'Speed: the extension API server must start within 60 s',
   },
   ...underLoad(
     'Clients of a starting container: the hook calls its server once, as soon as that is Running',
@@ -54,11 +54,4 @@ const onLinuxNodes: KnownFailure[] = [
   ),
 ];
 
-const onDockerNodes: KnownFailure[] = [
-  {
-    test: 'Aggregator Should be able to support the 1.17 Sample API Server using the current Aggregator',
-    reason: 'Aggregation: an extension API server gets no client certificate',
-  },
-];
-
-export const knownFailures = { linux: [...onAnyNodes, ...onLinuxNodes], docker: [...onAnyNodes, ...onDockerNodes] };
+export const knownFailures = { linux: [...onAnyNodes, ...onLinuxNodes], docker: onAnyNodes };

@@ -17,6 +17,7 @@ import { createNodeEnv } from '../../../env/node/node-env.ts';
 import { nullDisk } from '../../../env/null-disk.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { skipIf } from '../../../lib/testing/skip.ts';
+import { AgentConnection } from './agent-connection.ts';
 import { HostedRuntime } from './hosted-runtime.ts';
 
 const nodeName = 'node-1';
@@ -52,7 +53,7 @@ skipIf(noEngine).describe('hosted containers on a Docker node', { timeout: 120_0
     await node.claim();
     const serve = serveControl(node.control);
     const control = remoteControl(async (path, init) => serve(new Request(`http://docker${path}`, init)));
-    hosted = new HostedRuntime({ env, clock, programs: { tool } }, node.runtime, control);
+    hosted = new HostedRuntime({ env, clock, programs: { tool } }, node.runtime, control, new AgentConnection(control));
     await node.os.configureNetwork(network);
   }
 

@@ -7,22 +7,16 @@ import { execHosted, execProgramName } from '../../../cri/hosted-exec.ts';
 import { type ContainerRuntime, type ExecOptions, type Process, RuntimeError } from '../../../cri/runtime.ts';
 import { type HostingNode, runProgram, runsProgram } from '../../../cri/v86/containers/container-host.ts';
 import { type Cancel, timeoutSignal } from '../../../env/clock.ts';
-import { chunksOf } from '../../../lib/async/chunks.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
-import { Agent } from '../../../machine/agent.ts';
+import type { AgentConnection } from './agent-connection.ts';
 import { attachToContainer, type HostedContainer } from './hosted-container.ts';
 
 const adoptionRetryMs = 1000;
 const noGracePeriod = 0;
 
-type Control = Pick<DockerControl, 'hostedContainers' | 'openAgent' | 'redirect'>;
-
-interface Session {
-  agent: Agent;
-  close(): void;
-}
+type Control = Pick<DockerControl, 'hostedContainers' | 'redirect'>;
 
 export class HostedRuntime {
   /** The engine's runtime, whose hosted containers run their programs. */
@@ -31,11 +25,17 @@ export class HostedRuntime {
   readonly #engine: ContainerRuntime;
   readonly #control: Control;
   readonly #containers = new Map<string, Promise<RunningContainer | undefined>>();
-  #session: Promise<Session> | undefined;
+  readonly #connection: AgentConnection;
   #cancelAdoption: Cancel | undefined;
   #stopped = false;
 
-  constructor(node: Omit<HostingNode, 'agent'>, engine: ContainerRuntime, control: Control) {
+  constructor(
+    node: Omit<HostingNode, 'agent'>,
+    engine: ContainerRuntime,
+    control: Control,
+    connection: AgentConnection,
+  ) {
+    this.#connection = connection;
     this.#node = node;
     this.#engine = engine;
     this.#control = control;
@@ -50,11 +50,11 @@ export class HostedRuntime {
     this.#adopt();
   }
 
-  /** Ends the programs. Their containers keep running. */
+  /** Closes the connection, which ends the programs. Their containers keep running. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#cancelAdoption?.();
-    (await this.#session?.catch(() => undefined))?.close();
+    await this.#connection.close();
   }
 
   #adopt(): void {
@@ -96,7 +96,7 @@ export class HostedRuntime {
   }
 
   async #run(info: HostedContainerInfo): Promise<RunningContainer | undefined> {
-    const { agent } = await this.#connect();
+    const { agent } = await this.#connection.session();
     const container = await attachToContainer({ ...this.#node, agent }, this.#control, info);
     if (!container) return undefined;
     const { programs } = this.#node;
@@ -130,40 +130,7 @@ export class HostedRuntime {
     const container = info?.hasPlaceholder && info.program === name ? await this.#attach(info) : undefined;
     return program && container ? execHosted(program, container.host, options) : this.#engine.exec(id, options);
   }
-
-  #connect(): Promise<Session> {
-    if (this.#stopped) return Promise.reject(new Error('the node has stopped'));
-    if (!this.#session) {
-      const forget = () => {
-        this.#session = undefined;
-      };
-      this.#session = openSession(this.#control, forget);
-      this.#session.catch(forget);
-    }
-    return this.#session;
-  }
 }
 
 /** `started` resolves once the program has. It is absent if the pod's command runs instead. */
 type RunningContainer = HostedContainer & { started: Promise<void> | undefined };
-
-async function openSession(control: Control, onEnd: () => void): Promise<Session> {
-  const { readable, writable } = await control.openAgent();
-  const writer = writable.getWriter();
-  const send = (bytes: Uint8Array) => void writer.write(bytes).catch(() => {});
-  const agent = new Agent({ send, busy: () => {}, isByteStream: true });
-  const close = () => {
-    agent.abandon(new Error('the connection to the Docker host ended'));
-    writer.abort().catch(() => {});
-  };
-  const receive = async () => {
-    for await (const bytes of chunksOf(readable)) agent.receive(bytes);
-  };
-  void receive()
-    .catch(() => {}) // the connection broke
-    .then(() => {
-      onEnd();
-      close();
-    });
-  return { agent, close };
-}

@@ -1,13 +1,18 @@
 // The machine of a Docker node, with what its process runs besides the kubelet and kube-proxy. It is the same in the
 // page and without a browser.
 
+import { managerName } from '../../../api/addon-state.ts';
+import { kubeletPort } from '../../../apiserver/streams/kubelet.ts';
 import { RestClient, storageLabel } from '../../../client/index.ts';
+import type { KeyPairPem } from '../../../controllers/certificates/authority.ts';
 import type { DockerControl } from '../../../cri/docker-control.ts';
 import type { Env } from '../../../env/env.ts';
 import { fnv1a64 } from '../../../lib/encoding/checksum.ts';
-import { apiServerUrl, type ClusterPlan, tokenOf } from '../../config/plan.ts';
+import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../../config/plan.ts';
 import { bindPrograms } from '../bind-programs.ts';
+import { kubeletHttps } from '../kubelet-https.ts';
 import type { Machine, MachineConfig } from '../node.ts';
+import { AgentConnection } from './agent-connection.ts';
 import { HostedRuntime } from './hosted-runtime.ts';
 import { MachineFaults } from './machine-faults.ts';
 import { startPortPublisher } from './port-publisher.ts';
@@ -16,6 +21,8 @@ import { startVolumeDriver } from './volume-driver.ts';
 /** A node on an engine, reached directly or through the local server. */
 export interface DockerParts extends Pick<Machine, 'runtime' | 'os' | 'kubelet' | 'failed' | 'stop'> {
   control: DockerControl;
+  /** The cluster's CA, if the plan has none. */
+  authority?: KeyPairPem;
 }
 
 /**
@@ -26,7 +33,7 @@ const storageLocation = ({ config }: ClusterPlan, { engine }: MachineConfig) =>
   `docker-${fnv1a64(`${config.name} ${engine}`).toString(16)}`;
 
 export function dockerMachine(env: Env, plan: ClusterPlan, node: MachineConfig, parts: DockerParts): Machine {
-  const { control, ...machine } = parts;
+  const { control, authority, ...machine } = parts;
   const clientOf = (user: string, userAgent: string) =>
     new RestClient({
       fetch: (input, init) => env.network.fetch(input, init),
@@ -38,6 +45,7 @@ export function dockerMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
   const publisherClients = {
     proxy: clientOf('system:kube-proxy', 'port-publisher'),
     node: clientOf(`system:node:${node.name}`, 'port-publisher'),
+    addonManager: clientOf(installerUser, managerName),
   };
   const publisher = startPortPublisher(env, publisherClients, control, node.ip);
   const location = storageLocation(plan, node);
@@ -50,7 +58,9 @@ export function dockerMachine(env: Env, plan: ClusterPlan, node: MachineConfig, 
   const faults = new MachineFaults(control);
   Object.assign(machine.os, { clock: faults.clock });
   const programs = bindPrograms(env, node.programs);
-  const hosted = new HostedRuntime({ env, clock: faults.clock, programs }, machine.runtime, control);
+  const agent = new AgentConnection(control);
+  const hosted = new HostedRuntime({ env, clock: faults.clock, programs }, machine.runtime, control, agent);
+  void agent.listen(env.clock, kubeletPort, kubeletHttps(env, plan, node.ip, authority));
   return {
     ...machine,
     runtime: hosted.runtime,

@@ -1,6 +1,6 @@
 // Publishes the cluster's load balancers, node ports and hostPorts on the computer's loopback, and reports each in an
 // Event of its object. Every Docker node runs this, and the engine's side picks the one that publishes for Services.
-// Invariant: a published port is not taken away for another object.
+// Invariant: a published port is not taken away for another object, unless it is an on-demand add-on's.
 
 import type { Pod } from '../../../api/generated/types.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
@@ -10,6 +10,7 @@ import { every } from '../../../env/clock.ts';
 import type { Env, Running } from '../../../env/env.ts';
 import { BoundedFrequencyRunner } from '../../../proxy/runner.ts';
 import { hostPortsOf, type PortToPublish, portsToPublish } from './ports-to-publish.ts';
+import { RegistryHosting } from './registry-hosting.ts';
 
 const minIntervalMs = 200;
 /** Also picks up a port that has become free, a restarted engine, and the failure of the node that published. */
@@ -28,12 +29,20 @@ function messageFor({ title }: PortToPublish, { protocol, port, localPort, error
   return `Cannot publish ${protocol} ${title}: ${error}. ${advice}`;
 }
 
+/** Names the object to which a preemptible port has yielded, if this node publishes that. */
+function withWinner(result: PublishedPort, published: readonly PublishedServicePort[]): PublishedPort {
+  const { protocol, localPort, isPreemptible, error } = result;
+  const winner = published.find((each) => each.protocol === protocol && each.localPort === localPort && !each.error);
+  if (!isPreemptible || !error || !winner) return result;
+  return { ...result, error: `${winner.owner} has localhost:${localPort}, and takes precedence over this add-on` };
+}
+
 const noLocalhostMessage = (port: number) =>
   `Docker nodes cannot pull images from localhost:${port}: only drydock up and drydock serve --nodes publish ports`;
 
 export function startPortPublisher(
   env: Env,
-  clients: { proxy: RestClient; node: RestClient },
+  clients: { proxy: RestClient; node: RestClient; addonManager: RestClient },
   control: DockerControl,
   nodeIp: string,
 ): PortPublisher {
@@ -41,6 +50,7 @@ export function startPortPublisher(
   const recorder = newEventRecorder(env, clients.proxy, { component: 'port-publisher', host: env.name });
   const serviceInformer = new InformerFactory(env, clients.proxy).of(services);
   const podInformer = new InformerFactory(env, clients.node).of(pods, { fieldSelector: `spec.nodeName=${env.name}` });
+  const registryHosting = new RegistryHosting(clients.addonManager);
   let reported = new Set<string>();
   let published: PublishedServicePort[] = [];
   let syncing: Promise<void> = Promise.resolve();
@@ -64,12 +74,14 @@ export function startPortPublisher(
       return;
     }
     published = [];
-    for (const [i, result] of results.entries()) {
+    for (const [i, each] of results.entries()) {
+      const result = withWinner(each, published);
       const port = ports[i] as PortToPublish;
       const { object, title, owner } = port;
       published.push({ ...result, title, owner });
       report(object, messageFor(port, result), result.error !== undefined);
     }
+    await registryHosting.update(ports, results);
   }
 
   const run = () => {

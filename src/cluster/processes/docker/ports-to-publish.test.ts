@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { addonLabel } from '../../../api/addon-state.ts';
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { localhostLabel } from '../../../api/localhost-service.ts';
 import { portsToPublish } from './ports-to-publish.ts';
@@ -38,5 +39,16 @@ test('a Service with the localhost label is published through its ClusterIP', ()
   registry.metadata.labels = { [localhostLabel]: 'true' };
   expect(portsToPublish([], [registry], '172.18.0.2')).toMatchObject([
     { request: { ip: '10.96.0.50', port: 5000, isRegistry: true } },
+  ]);
+});
+
+test("ingress-nginx's load balancer comes last, and yields", () => {
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80 }] };
+  const nginx = service('nginx', 2024, spec, '172.18.255.1');
+  nginx.metadata.labels = { [addonLabel]: 'ingress-nginx' };
+  const found = portsToPublish([], [nginx, service('traefik', 2025, spec, '172.18.255.2')], '172.18.0.2');
+  expect(found.map(({ owner, request }) => [owner, request.isPreemptible])).toEqual([
+    ['Service default/traefik', undefined],
+    ['Service default/nginx', true],
   ]);
 });

@@ -1,5 +1,7 @@
 // The ports of Services and pods that a Docker node asks to have published on the computer's loopback.
 
+import { addons } from '../../../addons/registry.ts';
+import { addonLabel } from '../../../api/addon-state.ts';
 import type { Pod, Service } from '../../../api/generated/types.ts';
 import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
 import type { ServicePortRequest } from '../../../cri/docker-control.ts';
@@ -20,11 +22,18 @@ function oldestFirst<T extends Service | Pod>(objects: readonly T[]): T[] {
   return objects.toSorted((a, b) => (age(a) < age(b) ? -1 : 1));
 }
 
+/** An add-on that starts unasked must not keep ports from the user. */
+const isPreemptible = ({ metadata }: Service) =>
+  addons.some(({ name, onDemand }) => onDemand && metadata.labels?.[addonLabel] === name);
+
 /** In order of precedence. `pods` are those of the node. */
-export const portsToPublish = (pods: readonly Pod[], services: readonly Service[], nodeIp: string): PortToPublish[] => [
-  ...oldestFirst(pods).flatMap(hostPortsOf),
-  ...oldestFirst(services).flatMap((service) => servicePortsOf(service, services, nodeIp)),
-];
+export function portsToPublish(pods: readonly Pod[], services: readonly Service[], nodeIp: string): PortToPublish[] {
+  const ordered = oldestFirst(services).sort((a, b) => Number(isPreemptible(a)) - Number(isPreemptible(b)));
+  return [
+    ...oldestFirst(pods).flatMap(hostPortsOf),
+    ...ordered.flatMap((service) => servicePortsOf(service, services, nodeIp)),
+  ];
+}
 
 export function hostPortsOf(pod: Pod): PortToPublish[] {
   const { phase, podIP: ip } = pod.status ?? {};
@@ -47,7 +56,8 @@ function servicePortsOf(service: Service, all: readonly Service[], nodeIp: strin
     const isOnLocalhost = serviceOnLocalhost(all, port) === service;
     const ip = loadBalancerIp ?? (isOnLocalhost ? clusterIP : undefined);
     const registry = isOnLocalhost && protocol === 'TCP' && { isRegistry: true };
-    if (ip) found.push({ ...common, title: `port ${port}`, request: { protocol, ip, port, ...registry } });
+    const request = { protocol, port, ...registry, ...(isPreemptible(service) && { isPreemptible: true }) };
+    if (ip) found.push({ ...common, title: `port ${port}`, request: { ...request, ip } });
     if (nodePort)
       found.push({ ...common, title: `node port ${nodePort}`, request: { protocol, ip: nodeIp, port: nodePort } });
     return found;

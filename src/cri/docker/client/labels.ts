@@ -14,6 +14,8 @@ export const configLabel = 'dev.drydock.config';
 export const instanceLabel = 'dev.drydock.instance';
 /** On a volume that has another's files for a moment (storage/protected-volumes.ts): the other's name. */
 export const parkedLabel = 'dev.drydock.parked';
+/** On a published port that yields to the cluster's others. */
+export const preemptibleLabel = 'dev.drydock.preemptible';
 
 /** The values of `kindLabel`. "node" is on the node's own container, network and volume. */
 export type ResourceKind =

@@ -6,7 +6,15 @@
 import { Serial } from '../../../lib/async/serial.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import { DockerApiError } from '../client/client.ts';
-import { clusterLabel, configLabel, filtersFor, kindLabel, labelsOf, nodeLabel } from '../client/labels.ts';
+import {
+  clusterLabel,
+  configLabel,
+  filtersFor,
+  kindLabel,
+  labelsOf,
+  nodeLabel,
+  preemptibleLabel,
+} from '../client/labels.ts';
 import type { DockerHost } from '../host/host.ts';
 import { runAgent } from '../host/host-tools.ts';
 import { ignoreRemoved } from '../host/node-resources.ts';
@@ -19,6 +27,8 @@ export interface Forward {
   localPort: number;
   ip: string;
   port: number;
+  /** It is removed when another forwarder of the cluster needs its local port. Such forwards must come last. */
+  isPreemptible?: boolean | undefined;
 }
 
 export interface ForwardFailure {
@@ -42,8 +52,8 @@ const maxForwarders = 100;
 const addressInUse = /address already in use|port is already allocated|only one usage of each socket address/i;
 const notPermitted = /vmnetd|not allowed as current user|bind: permission denied|forbidden by its access permissions/i;
 
-const keyOf = ({ protocol, localIp, localPort, ip, port }: Forward) =>
-  JSON.stringify({ protocol, localIp, localPort, ip, port });
+const keyOf = ({ protocol, localIp, localPort, ip, port, isPreemptible }: Forward) =>
+  JSON.stringify({ protocol, localIp, localPort, ip, port, isPreemptible });
 
 export const forwardingRules = ({ protocol, localPort, ip, port }: Forward) => `table ip forward
 delete table ip forward
@@ -88,9 +98,15 @@ export class PortForwarders {
       const errors: (ForwardFailure | undefined)[] = [];
       for (const forward of forwards) {
         const id = running.get(keyOf(forward));
+        let holder = id ? undefined : await this.holderOf(forward);
+        if (holder && this.preempts(forward, holder)) {
+          await this.remove(holder.Id);
+          running.delete(holder.Labels[configLabel] ?? '');
+          holder = undefined;
+        }
         if (id === undefined && this.configured.size >= maxForwarders)
           errors.push({ message: `a node publishes at most ${maxForwarders} ports` });
-        else errors.push(await this.ensure(forward, id));
+        else errors.push(await this.ensure(forward, id, holder));
       }
       return errors;
     });
@@ -104,26 +120,28 @@ export class PortForwarders {
       if (Labels[clusterLabel] === cluster && Labels[nodeLabel] !== nodeName) await this.remove(Id);
   }
 
-  /** The name of a container that publishes the port. Looking it up is much cheaper than a start that fails. */
-  private async holderOf({ protocol, localIp, localPort }: Forward): Promise<string | undefined> {
+  private preempts({ isPreemptible }: Forward, { Labels }: Listed): boolean {
+    return !isPreemptible && preemptibleLabel in Labels && Labels[clusterLabel] === this.host.cluster;
+  }
+
+  /** A container that publishes the port. Looking it up is much cheaper than a start that fails. */
+  private async holderOf({ protocol, localIp, localPort }: Forward): Promise<Listed | undefined> {
     const overlaps = (ip = '') => ip === localIp || ip === anyAddress || localIp === anyAddress;
     const containers = await this.host.docker.json<Listed[]>('GET', '/containers/json');
-    const holder = containers.find(({ Ports }) =>
+    return containers.find(({ Ports }) =>
       Ports?.some(
         ({ IP, PublicPort, Type }) => PublicPort === localPort && Type === protocol.toLowerCase() && overlaps(IP),
       ),
     );
-    return holder?.Names[0]?.slice('/'.length);
   }
 
-  private async ensure(forward: Forward, existing: string | undefined): Promise<ForwardFailure | undefined> {
+  private async ensure(forward: Forward, existing?: string, holder?: Listed): Promise<ForwardFailure | undefined> {
     if (existing && this.configured.has(existing)) return undefined;
     const { docker } = this.host;
     const node = await this.host.node();
     const address = `${forward.localIp}:${forward.localPort}`;
     const inUse = `${address} is already in use`;
-    const holder = !existing && (await this.holderOf(forward));
-    if (holder) return { message: `${inUse} by the container ${holder}` };
+    if (holder) return { message: `${inUse} by the container ${holder.Names[0]?.slice('/'.length)}` };
     let id = existing;
     try {
       id ??= await this.create(forward);
@@ -149,7 +167,12 @@ export class PortForwarders {
     const port = `${localPort}/${protocol.toLowerCase()}`;
     const body = {
       Image: await this.host.image(),
-      Labels: { ...labelsOf(nodeName, this.kind), [clusterLabel]: cluster, [configLabel]: keyOf(forward) },
+      Labels: {
+        ...labelsOf(nodeName, this.kind),
+        [clusterLabel]: cluster,
+        [configLabel]: keyOf(forward),
+        ...(forward.isPreemptible && { [preemptibleLabel]: 'true' }),
+      },
       ExposedPorts: { [port]: {} },
       HostConfig: {
         NetworkMode: network,

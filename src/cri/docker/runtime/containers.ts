@@ -147,7 +147,8 @@ export class DockerContainers {
       .catch(() => ({}) as DockerStats);
     if (!cpu || memory?.usage === undefined) return undefined;
     // The field names of cgroup v1 and v2.
-    const inactiveFileBytes = memory.stats?.['total_inactive_file'] ?? memory.stats?.['inactive_file'] ?? 0;
+    const memoryStat = (v1: string, v2: string) => memory.stats?.[v1] ?? memory.stats?.[v2] ?? 0;
+    const inactiveFileBytes = memoryStat('total_inactive_file', 'inactive_file');
     const cfs = cpu.throttling_data;
     return {
       containerId: Id,
@@ -156,6 +157,11 @@ export class DockerContainers {
       memoryWorkingSetBytes: Math.max(0, memory.usage - inactiveFileBytes),
       // The log, and the file that it is rotated to.
       directories: [LogPath, `${LogPath}.1`],
+      memory: {
+        usageBytes: memory.usage,
+        rssBytes: memoryStat('total_rss', 'anon'),
+        cacheBytes: memoryStat('total_cache', 'file'),
+      },
       throttling: cfs && {
         periods: cfs.periods,
         throttledPeriods: cfs.throttled_periods,

@@ -6,6 +6,7 @@ import { PrioritySemaphore } from '../../../lib/async/priority-semaphore.ts';
 import { messageOf } from '../../../lib/errors.ts';
 import type { Duplex } from '../../../lib/socket.ts';
 import type { PodInspection, PodInspector } from '../../inspection.ts';
+import { readIoStats } from '../../io-stats.ts';
 import * as cri from '../../runtime.ts';
 import { dial } from '../../v86/containers/process.ts';
 import { DockerApiError, type DockerClient, ifExists } from '../client/client.ts';
@@ -340,6 +341,14 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
       query: { size: true },
     });
     return (await ifExists(sized))?.SizeRw ?? 0;
+  }
+
+  async ioStats(): Promise<cri.ContainerIoStats[]> {
+    const running = (await this.containers.list('container')).filter(({ State }) => State.Running);
+    if (running.length === 0) return [];
+    const node = await this.host.node();
+    const processes = running.map(({ Id, State }) => ({ id: Id, pid: State.Pid }));
+    return readIoStats(node.agent, this.host.pathInNode(node, ''), processes);
   }
 
   async stats(): Promise<cri.ContainerStats[]> {

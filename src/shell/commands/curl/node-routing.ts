@@ -22,7 +22,7 @@ import { nodeAt, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
 import { isLoopback, isNodePort, openedAt, type Route } from './routing.ts';
 
-const ports = { etcd: 2379, kubeletHealth: 10248, kubelet: 10250, proxyHealth: 10256 };
+const ports = { etcd: 2379, kubeletHealth: 10248, proxyHealth: 10256 };
 
 /** A connection to a server that runs beside the guest, and so has no socket in it. */
 async function connectInMemory(clock: Clock, handler: FetchTarget, tls?: AcceptOptions): Promise<Duplex> {
@@ -75,11 +75,6 @@ export async function routeFromNode(
   const name = `${host} port ${port}`;
   const isLocal = isLoopback(host);
   if (openedAt(host, port, io) || !(isLocal || nodeAt(host, io))) return undefined;
-  if (port === ports.kubelet) {
-    const advice =
-      'In Drydock, only the API server can connect to the kubelet. Reach its API with: kubectl get --raw /api/v1/nodes/NODE/proxy/pods';
-    return { problem: connectFailure(name, advice) };
-  }
 
   const peer = isLocal ? node : connectNode(cluster, host);
   const loopbackAddress = host.startsWith('127.') ? host : '127.0.0.1';

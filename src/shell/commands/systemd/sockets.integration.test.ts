@@ -25,6 +25,21 @@ skipIf(noImage).describe("a node's sockets", { timeout: 120_000 }, () => {
     expect(await onNode('busybox wget -qO- 127.0.0.1:10248/healthz')).toBe('ok');
   });
 
+  test('port 10250 serves the metrics to a token that may read them', async () => {
+    await cluster.ok(`kubectl create serviceaccount scraper &&
+      kubectl create clusterrole scraper --verb=get --resource=nodes/metrics &&
+      kubectl create clusterrolebinding scraper --clusterrole=scraper --serviceaccount=default:scraper &&
+      kubectl run idle --image=busybox -- sleep 9999 && kubectl wait pod/idle --for=condition=Ready --timeout=100s`);
+    const token = (await cluster.ok('kubectl create token scraper')).trim();
+    const url = `https://${cluster.workers[0]?.ip}:10250`;
+    expect(await onNode(`curl -sk ${url}/metrics`)).toBe('Unauthorized');
+    const get = (path: string) => onNode(`curl -sk -H 'Authorization: Bearer ${token}' ${url}${path}`);
+    expect(await get('/pods')).toMatch(/^Forbidden/);
+    const metrics = await get('/metrics/cadvisor');
+    expect(metrics).toMatch(/^container_network_receive_bytes_total{.*interface="eth0".*pod="idle"} \d+$/m);
+    expect(metrics).toMatch(/^container_memory_rss{.*pod="idle"} [1-9]/m);
+  });
+
   test('they close and open with the kubelet', async () => {
     await onNode('systemctl stop kubelet');
     await expect.poll(() => onNode('ss -tln')).not.toContain('10250');
