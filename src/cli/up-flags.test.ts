@@ -40,6 +40,7 @@ test.each([
   ['--mount=./data:data', 'NODE must be an absolute path'],
   ['--mount=./data:/data:readonly', '--mount must be HOST:NODE or HOST:NODE:ro'],
   ['--mount=./data:/x/..', 'NODE must not be the root directory'],
+  ['--addons=flannel', "only for the page's emulated nodes"],
   ['--addons=dashboard', 'unknown add-on "dashboard"'],
   ['--host=0.0.0.0', 'unknown flag: --host'],
   ['--docker=/a.sock,/b.sock', '--docker must name one engine'],

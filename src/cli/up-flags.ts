@@ -1,6 +1,8 @@
 // The flags of `drydock up` and `drydock down`.
 
 import { posix, resolve } from 'node:path';
+import { findAddon } from '../addons/registry.ts';
+import { emulationName } from '../api/emulation.ts';
 import { expandHome } from '../bridge/files/expand-home.ts';
 import { userDirectory } from '../bridge/up/command-line.ts';
 import { nodePathProblem } from '../bridge/up/settings/mounts.ts';
@@ -51,10 +53,17 @@ function readSettingsFlags(flags: Flags): SettingsFlags {
     config: optional(flags, 'config'),
     mounts: flags.changed('mount') ? parseMounts(flags.list('mount').filter(Boolean)) : undefined,
     allowedMounts: flags.list('allow-mount').filter(Boolean),
-    addons: flags.changed('addons') ? addonsFlag(flags) : undefined,
+    addons: flags.changed('addons') ? dockerAddons(flags) : undefined,
     hostAccess: flags.changed('allow-host-access') ? settings.hostAccess : undefined,
     publish: flags.changed('publish') ? settings.publish : undefined,
   };
+}
+
+function dockerAddons(flags: Flags): string[] {
+  const names = addonsFlag(flags);
+  const unusable = names.find((name) => findAddon(name).podNetwork || name === emulationName);
+  if (unusable) throw new Error(`the add-on ${unusable} is only for the page's emulated nodes`);
+  return names;
 }
 
 const mountSyntax = /^(?<source>.+?):(?<target>[^:]+)(?::(?<mode>r[ow]))?$/;

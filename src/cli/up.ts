@@ -65,7 +65,9 @@ export async function upFrom(
 
   const { course, directory = await defaultSite(course !== undefined) } = wanted.site;
   const launch: Launch = { ...wanted, directory };
-  const onSignal = () => console.log('Restarting the control plane. Pods keep running.');
+  const keepsMounts = isDeepStrictEqual(plan.settings.docker.mounts, plan.previous?.settings?.docker.mounts);
+  const pods = keepsMounts ? 'Pods keep running.' : 'The pods of a node whose mounts change restart too.';
+  const onSignal = () => console.log(`Restarting the control plane. ${pods}`);
   if (running) (await stopRunning(files, 'SIGTERM', { onWait, onSignal }))();
   const started = flags.foreground ? await startHere(files, launch) : startDetached(files, entry, launch);
   const ready = await followStart(files, started, flags.open);

@@ -34,6 +34,7 @@ import { takeInventory } from './inventory.ts';
 import { isPortInUse } from './ports.ts';
 import { type Obstacle, waitUntilReady } from './readiness.ts';
 import { removeFromEngine } from './remove.ts';
+import { changeAddons } from './settings/addons.ts';
 import type { ClusterSettings } from './settings/settings.ts';
 import {
   type ClusterState,
@@ -217,6 +218,8 @@ export class UpRun {
     for (const warning of await waitUntilReady(wait)) this.#print(warning);
     const { isNew } = this.#launch;
     const results = await runSelfTest({ ...wait, isNew, bundledImages: this.#bundledImages });
+    const addonWait = { cluster: this.#cluster!, clock: this.#clock, signal };
+    await changeAddons(addonWait, this.#previous?.settings?.addons ?? [], this.#launch.settings.addons, this.#print);
     signal.throwIfAborted();
     this.#print(describeSelfTest(results));
     // A cluster that has been used starts in any case, so that its objects and data can be reached.

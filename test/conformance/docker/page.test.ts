@@ -116,7 +116,8 @@ for (const place of places)
     test('refuses access to the host', async () => {
       const pod = machine.runtime.runPodSandbox(exampleSandbox(2, { hostNetwork: true }));
       await expect(pod).rejects.toThrow('--allow-host-access');
-      await expect(machine.os.hostPath('/dev/shm', 'Directory')).rejects.toThrow('--allow-host-access');
+      const hostPath = machine.os.hostPath('/dev/shm', 'Directory', 'monitoring');
+      await expect(hostPath).rejects.toThrow('--allow-host-access=monitoring');
     });
 
     test('is on the Ethernet of the cluster’s nodes, those that started before it included', async () => {
