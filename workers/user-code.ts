@@ -1,3 +1,5 @@
 // The worker of one user program (src/cluster/user-code/).
 
-import '../src/cluster/user-code/worker.ts';
+import { exposeProgram } from '../src/cluster/user-code/worker.ts';
+
+exposeProgram();

@@ -64,7 +64,7 @@ export async function upFrom(
   if (flags.dryRun) return console.log('This was a dry run: nothing was changed.');
 
   const { course, directory = await defaultSite(course !== undefined) } = wanted.site;
-  const launch: Launch = { ...wanted, directory };
+  const launch: Launch = { ...wanted, directory, entry: entry.href };
   const keepsMounts = isDeepStrictEqual(plan.settings.docker.mounts, plan.previous?.settings?.docker.mounts);
   const pods = keepsMounts ? 'Pods keep running.' : 'The pods of a node whose mounts change restart too.';
   const onSignal = () => console.log(`Restarting the control plane. ${pods}`);
@@ -75,7 +75,7 @@ export async function upFrom(
   if (flags.open && !ready.isShown) await showPage(ready);
 }
 
-type Wanted = Omit<Launch, 'directory'>;
+type Wanted = Omit<Launch, 'directory' | 'entry'>;
 
 /** The stored settings, with the changes on the command line. Throws if a stored folder is gone. */
 function wantedBy(flags: UpFlags, plan: UpPlan, files: UpFiles, entry: URL): Wanted {

@@ -28,6 +28,10 @@ const minStep = 500;
 /** Losing more ms than this in one interval means that the computer slept: no slowdown withholds so much. */
 const minSleep = 15_000;
 
+export function checkRate(rate: number): void {
+  if (!(rate > 0 && Number.isFinite(rate))) throw new RangeError(`clock rate must be a positive number, got ${rate}`);
+}
+
 export interface AdjustableClockOptions {
   /** How far cluster time is ahead of real time at the start, ms. */
   offset?: number;
@@ -112,7 +116,7 @@ export class AdjustableClock implements ClusterClock {
   }
 
   setRate(rate: number): void {
-    if (!(rate > 0 && Number.isFinite(rate))) throw new RangeError(`clock rate must be a positive number, got ${rate}`);
+    checkRate(rate);
     this.#rate = rate;
     this.#apply();
   }

@@ -1,5 +1,5 @@
 // The interface to a running cluster, used by the UI, lessons and tests. assembly/assemble.ts implements
-// it for a cluster that runs its own processes.
+// it for a cluster that runs its own processes, and link/linked-cluster.ts for one in another tab or process.
 
 import type { RequestRule } from '../apiserver/faults/rule-policy.ts';
 import type { Json } from '../env/env.ts';
@@ -10,7 +10,7 @@ import type { RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
 import type { RecoveryPlan } from '../etcd/server/recovery.ts';
 import type { DateSource } from '../lib/async/date-steps.ts';
 import type { RouterFaults } from '../network/underlay.ts';
-import type { Conductor } from '../trace/conductor.ts';
+import type { ConductorControls } from '../trace/conductor.ts';
 import type { TraceLog } from '../trace/log.ts';
 import type { BridgeWelcome } from './config/bridge-protocol.ts';
 import type { ClusterConfig, MachineKind, ProcessRole } from './config/config.ts';
@@ -203,15 +203,22 @@ export interface ClusterBridge {
   removeEngine(anyway?: boolean): Promise<void>;
 }
 
-/** The connection of the Docker cluster's sandbox to `drydock up`, which gives it its nodes and external clients. */
+/** The page's connection to the cluster of `drydock up`. */
 export interface DockerClusterLink extends Pick<ClusterBridge, 'visitors' | 'subscribe'> {
   /**
-   * "stopped": the command is not running. "superseded": it runs a newer cluster. "unauthorized": this browser needs an
-   * invitation. "elsewhere": another sandbox, as in another browser, stores the cluster's objects.
+   * "stopped": its process is not running. "superseded": that runs a newer cluster. "unauthorized": this browser needs
+   * an invitation. The others concern a cluster of 0.7, whose objects are still in a browser: "moving" and "move failed"
+   * in that browser, and "unmoved" in any other.
    */
-  readonly state: 'connecting' | 'connected' | 'stopped' | 'superseded' | 'unauthorized' | 'elsewhere';
-  /** Takes the nodes from that other sandbox. Its pods are removed. */
-  claim(): void;
+  readonly state:
+    | 'connecting'
+    | 'connected'
+    | 'stopped'
+    | 'superseded'
+    | 'unauthorized'
+    | 'moving'
+    | 'move failed'
+    | 'unmoved';
 }
 
 /** Adds and removes nodes. Changes persist across reloads. */
@@ -269,7 +276,7 @@ export interface Cluster {
   debugRaft?(member: string, request: RaftRequest): Promise<RaftStatus | undefined>;
 
   readonly trace: TraceLog;
-  readonly conductor: Conductor;
+  readonly conductor: ConductorControls;
   readonly clock: ClusterClock;
   readonly faults: Faults;
 
@@ -279,7 +286,7 @@ export interface Cluster {
   /** Set if the cluster is persistent. */
   readonly storage?: ClusterStorage | undefined;
   readonly nodePool?: NodePool | undefined;
-  /** Only in the cluster of `drydock up`, which has no `bridge`. */
+  /** Set if this is a view of the cluster that `drydock up` runs. It has no `bridge`. */
   readonly dockerLink?: DockerClusterLink | undefined;
   /** Set if the user's own controllers and schedulers can run. */
   readonly programs?: UserPrograms | undefined;

@@ -23,7 +23,11 @@ export function requestsTo(fetch: Network['fetch'], plan: ClusterPlan): Requests
       return fetch(apiServerUrl + path, { ...init, headers });
     },
     fetchEtcd: (member, path, init) => fetch(`http://${member}:2379${path}`, init),
-    nodeShell: (node, { columns, rows }) =>
-      openChannelSession((path, init) => fetchNode(node, path, init), `/shell?columns=${columns}&rows=${rows}`),
+    nodeShell: nodeShellOver(fetchNode),
   };
 }
+
+export const nodeShellOver =
+  (fetchNode: Requests['fetchNode']): Requests['nodeShell'] =>
+  (node, { columns, rows }) =>
+    openChannelSession((path, init) => fetchNode(node, path, init), `/shell?columns=${columns}&rows=${rows}`);

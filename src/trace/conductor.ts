@@ -42,28 +42,52 @@ export interface ConductorState {
   steps: number;
 }
 
+/** A gate waits while the result is pending, as when a viewer in another process evaluates the condition. */
+export type GateCondition = (event: UnplacedEvent) => boolean | Promise<boolean>;
+
 /** A script's condition that throws does not match: otherwise its gate would never be released. */
-function withoutThrowing(matches: (event: UnplacedEvent) => boolean): typeof matches {
+export function breakpointOf(matches: GateCondition): GateCondition {
+  if (typeof matches !== 'function') throw new TypeError('stopAt takes a function of the event');
   let isReported = false;
   return (event) => {
-    try {
-      return matches(event);
-    } catch (error) {
+    const report = (error: unknown) => {
       if (!isReported) console.error('A breakpoint condition threw, so it does not match this step:', event, error);
       isReported = true;
       return false;
+    };
+    try {
+      const result = matches(event);
+      return result instanceof Promise ? result.catch(report) : result;
+    } catch (error) {
+      return report(error);
     }
   };
 }
+
+/** Calls back at once unless the result is pending. */
+function onResult(result: ReturnType<GateCondition>, callback: (matches: boolean) => void): void {
+  if (result instanceof Promise) void result.then(callback);
+  else callback(result);
+}
+
+/** Where a waiting gate is released. */
+interface GateOrigin {
+  process: string;
+  localId: number;
+  isBreakpoint: boolean;
+}
+
+/** What a cluster offers of its conductor, which may be in another process. */
+export type ConductorControls = Omit<Conductor, 'onPause'>;
 
 export class Conductor {
   readonly #keepers = new Map<string, GateKeeper>();
   readonly #subscribers = new Set<(state: ConductorState) => void>();
   #state: ConductorState = { paused: false, gates: steppableGates, waiting: [], steps: 0 };
-  #localIds = new Map<number, { process: string; localId: number }>();
+  #localIds = new Map<number, GateOrigin>();
   #nextId = 1;
-  #holds: (event: UnplacedEvent) => boolean = () => true;
-  #stops: ((event: UnplacedEvent) => boolean) | undefined;
+  #holds: GateCondition = () => true;
+  #stops: GateCondition | undefined;
   /** Called when pausing and resuming, to stop and restart the clocks of all processes. */
   onPause: (paused: boolean) => void = () => {};
 
@@ -110,35 +134,41 @@ export class Conductor {
   }
 
   /** While paused, blocks only events that match `holds`. Releases waiting events that no longer match. */
-  select(holds: (event: UnplacedEvent) => boolean): void {
+  select(holds: GateCondition): void {
     this.#holds = holds;
-    const free = this.#state.waiting.filter(({ event }) => !holds(event) && !this.#stops?.(event));
-    if (free.length === 0) return;
-    this.#set({ waiting: this.#state.waiting.filter((gate) => !free.includes(gate)) });
-    for (const gate of free) this.#release(gate);
+    for (const gate of this.#state.waiting) {
+      if (this.#localIds.get(gate.id)?.isBreakpoint) continue;
+      onResult(holds(gate.event), (isHeld) => {
+        if (isHeld || this.#holds !== holds || !this.#localIds.has(gate.id)) return;
+        this.#set({ waiting: this.#state.waiting.filter((waiting) => waiting !== gate) });
+        this.#release(gate);
+      });
+    }
   }
 
   /** Pauses the cluster when a component reaches a gate that matches `stops`, before it acts. Undefined clears it. */
-  stopAt(stops: ((event: UnplacedEvent) => boolean) | undefined): void {
-    if (stops && typeof stops !== 'function') throw new TypeError('stopAt takes a function of the event');
-    this.#stops = stops && withoutThrowing(stops);
+  stopAt(stops: GateCondition | undefined): void {
+    this.#stops = stops && breakpointOf(stops);
     for (const keeper of this.#keepers.values()) keeper.hold(this.#heldNow());
   }
 
-  /**
-   * Reports that a process reached a gate. It is released immediately if the gate is not held or the pause has ended.
-   */
+  /** Reports that a process reached a gate. It is released if the gate is not held or the pause has ended. */
   arrived(process: string, localId: number, event: UnplacedEvent): void {
-    const isBreakpoint = this.#stops?.(event) === true;
-    const mustWait = isBreakpoint || (this.#state.paused && this.#holds(event));
-    if (!mustWait) {
-      this.#keepers.get(process)?.release(localId);
-      return;
-    }
-    this.pause();
-    const id = this.#nextId++;
-    this.#localIds.set(id, { process, localId });
-    this.#set({ waiting: [...this.#state.waiting, { id, event }] });
+    const keeper = this.#keepers.get(process);
+    const decide = (isBreakpoint: boolean) => {
+      const holds = this.#holds;
+      onResult(isBreakpoint || (this.#state.paused && holds(event)), (isHeld) => {
+        const hasEnded = this.#keepers.get(process) !== keeper;
+        if (hasEnded) return;
+        if (this.#holds !== holds) return decide(isBreakpoint);
+        if (isBreakpoint) this.pause();
+        else if (!isHeld || !this.#state.paused) return keeper?.release(localId);
+        const id = this.#nextId++;
+        this.#localIds.set(id, { process, localId, isBreakpoint });
+        this.#set({ waiting: [...this.#state.waiting, { id, event }] });
+      });
+    };
+    onResult(this.#stops?.(event) ?? false, (matches) => decide(matches === true));
   }
 
   /** Stops the cluster's clock and holds gates. */

@@ -108,6 +108,17 @@ export class TraceLog {
     return found.reverse();
   }
 
+  /** The sequence number of the newest event, or 0. */
+  get lastSeq(): number {
+    return this.#nextSeq - 1;
+  }
+
+  /** Up to `count` of the events that follow `seq` and are still in the log. */
+  eventsAfter(seq: number, count: number): TraceEvent[] {
+    const start = Math.max(0, this.#events.length - (this.lastSeq - seq));
+    return this.#events.slice(start, start + count);
+  }
+
   /** The event that committed a resourceVersion. */
   commitOf(resourceVersion: string): TraceEvent | undefined {
     return this.#byRevision.get(resourceVersion);

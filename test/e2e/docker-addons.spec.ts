@@ -1,10 +1,9 @@
-// Hosted containers in a cluster from `drydock up`, whose programs run in the page.
+// Hosted containers in a cluster from `drydock up`, whose programs run in its process.
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { Page } from '@playwright/test';
 import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
-import { type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
+import { finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { patiently } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -17,7 +16,6 @@ const expect = patiently.configure({ timeout: 180_000 });
 
 let engine: TestEngine;
 let user: TestUser;
-let page: Page;
 
 /** Resolves with the output, also if the command fails. */
 function run(file: string, args: string[]): Promise<string> {
@@ -33,19 +31,14 @@ const fromLoopback = () =>
   run('nsenter', [...engine.enter, 'busybox', 'wget', '-Y', 'off', '-qO-', 'http://127.0.0.1/']);
 const fromPod = () => kubectl('exec client -- timeout 10 wget -qO- hello');
 
-test.beforeAll(async ({ browser }) => {
+test.beforeAll(async () => {
   test.setTimeout(400_000);
   engine = await startTestEngine();
   user = testUser(engine.socketPath, process.env['E2E_DIST'] ?? 'dist');
-  page = await browser.newPage();
-  const up = user.up('--port=0');
-  await expect.poll(up.output).toContain('export KUBECONFIG');
-  await page.goto(/http:\S+#bridge=\S+/.exec(up.output())?.[0] ?? '');
-  await expect.poll(up.output).toContain('2 nodes are Ready');
+  expect((await finished(user.up('--port=0'))).output).toContain('2 nodes are Ready');
 });
 test.afterAll(async () => {
   test.setTimeout(400_000);
-  await page?.close();
   user?.close();
   await engine?.stop();
 });
@@ -67,10 +60,11 @@ test("pods resolve the engine's names", async () => {
   await expect.poll(() => kubectl(`exec client -- nslookup -type=a drydock-${node}.`)).toMatch(/Address: 10\.244\./);
 });
 
-test('after a reload, the programs serve again in the same containers', async () => {
+test('after a crash, the programs serve again in the same containers', async () => {
   const containers = () => kubectl('get pods -A -o jsonpath={..containerID}');
   const before = await containers();
-  await page.reload();
+  process.kill(user.files.readRunning()!.pid, 'SIGKILL');
+  expect((await finished(user.up())).code).toBe(0);
   await expect.poll(fromPod).toBe('Hello World!\n');
   await expect.poll(fromLoopback).toBe('Hello World!\n');
   expect(await containers()).toBe(before);

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { BrowserContext, Page } from '@playwright/test';
-import { type Command, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
+import { finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
 import { kindLabel, nodeLabel } from '../../src/cri/docker/client/labels.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { apply, patiently } from './drydock.ts';
@@ -14,7 +14,6 @@ const expect = patiently.configure({ timeout: 180_000 });
 
 let engine: TestEngine;
 let user: TestUser;
-let up: Command;
 let context: BrowserContext;
 let page: Page;
 
@@ -54,6 +53,12 @@ async function hasDirectLink(): Promise<boolean> {
   return /node[\da-f]{8}:/.test(readFileSync(`/proc/${State.Pid}/net/dev`, 'utf8'));
 }
 
+async function attached(): Promise<void> {
+  await page.waitForFunction(() => window.drydock?.cluster !== undefined, undefined, { timeout: 180_000 });
+}
+
+const heal = () => page.evaluate(() => window.drydock.cluster?.faults.heal('node-1', 'node-2'));
+
 async function pauseAndCut(): Promise<void> {
   await page.evaluate(() => {
     window.drydock.cluster?.faults.cut('node-1', 'node-2');
@@ -69,10 +74,9 @@ test.beforeAll(async ({ browser }) => {
   user = testUser(engine.socketPath, process.env['E2E_DIST'] ?? 'dist');
   context = await browser.newContext();
   page = await context.newPage();
-  up = user.up('--port=0');
-  await expect.poll(up.output).toContain('export KUBECONFIG');
-  await page.goto(/http:\S+#bridge=\S+/.exec(up.output())?.[0] ?? '');
-  await expect.poll(up.output).toContain('2 nodes are Ready');
+  const { output } = await finished(user.up('--port=0'));
+  await page.goto(/http:\S+#bridge=\S+/.exec(output)?.[0] ?? '');
+  await attached();
   await expect.poll(() => shell('kubectl get serviceaccounts')).toContain('default ');
   await apply(page, pod('web', 'node-1') + pod('client', 'node-2'));
   await shell('kubectl create service loadbalancer web --tcp=8080:80');
@@ -117,25 +121,28 @@ test('a restart reboots the node, and a reload does not', async () => {
 
   await pauseAndCut();
   await page.reload();
-  await page.waitForFunction(() => 'drydock' in window);
+  await attached();
+  await heal();
   await expect.poll(clientRequest).toBe('started web\n'.repeat(3));
   expect(await podStates()).toEqual(['running']);
   expect(await hasDirectLink()).toBe(true);
 });
 
-test('neither a closed tab nor Ctrl-C leaves containers frozen or nodes cut off', async () => {
+test('a closed tab ends its pause but not its faults, and a stopped control plane ends both', async () => {
   await pauseAndCut();
   const address = page.url();
   await page.close();
   await expect.poll(podStates).toEqual(['running']);
-  await expect.poll(hasDirectLink).toBe(true);
+  expect(await hasDirectLink()).toBe(false);
 
   page = await context.newPage();
   await page.goto(address);
-  await page.waitForFunction(() => 'drydock' in window);
+  await attached();
+  await heal();
   await expect.poll(clientRequest).toContain('started web');
   await pauseAndCut();
-  await up.interrupt();
+  process.kill(user.files.readRunning()!.pid, 'SIGTERM');
+  await expect.poll(() => user.files.readRunning()).toBeUndefined();
   expect(await podStates()).toEqual(['running']);
   expect(await hasDirectLink()).toBe(true);
 });

@@ -1,12 +1,8 @@
-// The life of a cluster from `drydock up`, as its user sees it in the terminal, the page and the real kubectl.
+// The page as a viewer of the cluster from `drydock up`, beside the real kubectl.
 
-import { execFile } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { BrowserContext, Page } from '@playwright/test';
 import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
-import { type Command, contentsOf, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
+import { finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
 import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
 import { patiently } from './drydock.ts';
 import { test } from './fixtures.ts';
@@ -18,55 +14,58 @@ test.skip(found.missing !== undefined, found.missing);
 const expect = patiently.configure({ timeout: 180_000 });
 
 let engine: TestEngine;
-let emptyEngine: string[];
 let user: TestUser;
 let context: BrowserContext;
 let page: Page;
-let up: Command;
 let clusterUrl: string;
 
 const pod = `apiVersion: v1
 kind: Pod
 metadata: {name: db}
 spec:
-  nodeName: node-1
   containers:
   - name: main
     image: busybox
     imagePullPolicy: IfNotPresent
-    command: [sh, -c, 'trap exit TERM; echo started >> /data/log; sleep 9999 & wait']
-    volumeMounts: [{name: data, mountPath: /data}]
-  volumes: [{name: data, hostPath: {path: /mnt/data, type: DirectoryOrCreate}}]
+    command: [sh, -c, 'trap exit TERM; echo served > /index.html; httpd -h /; sleep 9999 & wait']
 `;
 
-/** Resolves with the output, also if the command fails. */
-function kubectl(line: string, input = ''): Promise<string> {
-  const env = { ...user.env, KUBECONFIG: user.files.kubeconfig };
-  const running = promisify(execFile)(found.path ?? '', line.split(' '), { env, timeout: 60_000 });
-  running.child.stdin?.end(input);
-  return running.then(
-    ({ stdout }) => stdout,
-    ({ stderr }) => stderr,
-  );
-}
+const program = `import { controller } from 'drydock';
+controller({ name: 'copier', watches: 'ConfigMap', async reconcile({ metadata: { name, namespace } }, api) {
+  if (name !== 'original') return;
+  await api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'copy', namespace } });
+}});`;
 
+const kubectl = (line: string, input?: string) => user.kubectl(found.path ?? '', line, input);
 const linkIn = (output: string) => /http:\S+#bridge=\S+/.exec(output)?.[0] ?? '';
 const banner = (tab: Page) => tab.getByLabel('Docker cluster', { exact: true });
-const startsOfPod = () => kubectl('exec db -- grep -c started /data/log');
+const podCard = (tab: Page) => tab.getByRole('button', { name: /^Pod db\b/ }).first();
+const isPaused = (tab: Page) => tab.evaluate(() => window.drydock.cluster?.clock.paused);
 
-async function startUp(...flags: string[]): Promise<string> {
-  up = user.up(...flags);
-  await expect.poll(up.output).toContain('export KUBECONFIG');
-  return linkIn(up.output());
+async function shell(script: string, tab = page): Promise<string> {
+  const { stdout, stderr } = await tab.evaluate((text) => window.drydock.shell(text), script);
+  return stdout + stderr;
+}
+
+/** Resolves with the page's link. */
+async function up(...flags: string[]): Promise<string> {
+  const { code, output } = await finished(user.up(...flags));
+  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('Ready') });
+  return linkIn(output);
+}
+
+async function openTab(url = clusterUrl): Promise<Page> {
+  const tab = await context.newPage();
+  await tab.goto(url);
+  await expect(podCard(tab)).toBeVisible();
+  return tab;
 }
 
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(400_000);
   engine = await startTestEngine();
-  emptyEngine = await contentsOf(engine.docker);
   user = testUser(engine.socketPath, process.env['E2E_DIST'] ?? 'dist');
   context = await browser.newContext();
-  page = await context.newPage();
 });
 test.afterAll(async () => {
   test.setTimeout(400_000);
@@ -75,52 +74,88 @@ test.afterAll(async () => {
   await engine?.stop();
 });
 
-test('up starts two Docker nodes without the emulator', async () => {
-  const downloads: string[] = [];
-  context.on('request', (request) => downloads.push(new URL(request.url()).pathname));
-  await page.goto(await startUp('--port=0'));
-  await expect.poll(up.output).toContain('2 nodes are Ready');
+test('a tab shows what happened before it was opened, and runs no cluster of its own', async () => {
+  const link = await up('--port=0');
+  expect(await kubectl('apply -f -', pod)).toContain('pod/db created');
+  await expect.poll(() => kubectl('exec db -- cat /index.html')).toBe('served\n');
+  page = await openTab(link);
   clusterUrl = page.url();
-  expect(await kubectl('get nodes -o wide')).toMatch(/node-1 +Ready.*docker:.*\nnode-2 +Ready.*docker:/);
   await expect(page.getByRole('button', { name: 'Sandbox: Docker cluster' })).toBeVisible();
-  expect(downloads.filter((path) => path.startsWith('/node/'))).toEqual([]);
-  expect(existsSync(user.userKubeconfig)).toBe(false);
-  await expect.poll(() => kubectl('apply -f -', pod)).toContain('pod/db');
-  await expect.poll(startsOfPod).toBe('1\n');
-});
-
-test('the cluster runs while its tab is hidden', async () => {
-  const isPaused = await page.evaluate(() => {
-    Object.defineProperty(document, 'hidden', { value: true, configurable: true });
-    document.dispatchEvent(new Event('visibilitychange'));
-    const paused = window.drydock.cluster?.clock.paused;
-    Reflect.deleteProperty(document, 'hidden');
-    document.dispatchEvent(new Event('visibilitychange'));
-    return paused;
+  await expect(page.getByRole('button', { name: /^External clients.*kubectl v1/ })).toBeVisible();
+  await expect(banner(page)).toBeHidden();
+  expect(page.workers().filter((worker) => /etcd|kube-|node-/.test(worker.url()))).toEqual([]);
+  const gates = await page.evaluate(() => {
+    const { trace } = window.drydock.cluster!;
+    const [bound] = trace.events({ gates: ['bind'], subject: { name: 'db' } });
+    return trace.why(bound!).map(({ gate }) => gate);
   });
-  expect(isPaused).toBe(false);
+  expect(gates).toEqual(expect.arrayContaining(['committed', 'schedule', 'bind']));
 });
 
-test('kubectl says that the tab is closed, with a warm and a cold discovery cache', async () => {
+test("the terminal's tools reach the cluster", async () => {
+  expect(await shell('echo piped | kubectl exec -i db -- cat')).toBe('piped\n');
+  expect(await shell('etcdctl get /registry/pods/default/ --prefix --keys-only')).toContain('/default/db');
+  expect(await shell('why pod/db')).toMatch(/db/);
+  expect(await shell('addons list')).toContain('ingress-nginx');
+  const forwarded =
+    'kubectl port-forward db 8099:80 & for i in $(seq 60); do curl -s localhost:8099 && break; sleep 1; done';
+  expect(await shell(`${forwarded}; kill %1`)).toContain('served');
+});
+
+test('two tabs share a pause, which names the write that it holds, and ends with the last of them', async () => {
+  const second = await openTab();
+  await second.getByRole('button', { name: 'Pause the cluster' }).click();
+  await expect(page.getByRole('button', { name: 'Resume the cluster' })).toBeVisible();
+  const created = kubectl('create configmap held');
+  await expect(banner(page)).toContainText('ConfigMap held');
+  await second.close();
+  expect(await isPaused(page)).toBe(true);
   await page.close();
-  const message = `is closed. To continue, open ${clusterUrl}`;
-  await expect.poll(() => kubectl('get pods')).toContain(message);
-  rmSync(join(user.env.HOME, '.kube'), { recursive: true });
-  expect(await kubectl('get pods')).toContain(message);
+  expect(await created).toContain('created');
+  page = await openTab();
+  expect(await isPaused(page)).toBe(false);
 });
 
-test('another sandbox gets neither kubectl nor the nodes', async () => {
-  const other = await context.newPage();
-  await other.setViewportSize({ width: 390, height: 800 });
-  await other.goto(new URL('/', clusterUrl).href);
-  await expect(banner(other)).toContainText('The Docker cluster is stopped');
-  expect(await kubectl('get pods')).toContain(`another sandbox, so this cluster is stopped. To return to it, open`);
-  const opened = context.waitForEvent('page');
-  await other.getByRole('button', { name: 'Resume it' }).click();
-  page = await opened;
-  await expect(banner(other)).toContainText('runs in another tab');
-  await other.close();
-  await expect.poll(startsOfPod).toBe('1\n');
+test("a tab's breakpoint stops kubectl's write, and a step commits it", async () => {
+  await page.evaluate(() => {
+    const cluster = window.drydock.cluster!;
+    cluster.conductor.stopAt(({ gate, subject }) => gate === 'write' && subject?.name === 'stopped');
+    return cluster.inspect('etcd-1');
+  });
+  const created = kubectl('create configmap stopped');
+  await expect(banner(page)).toContainText('ConfigMap stopped');
+  await page.evaluate(() => {
+    const { conductor } = window.drydock.cluster!;
+    conductor.stopAt(undefined);
+    conductor.step(conductor.state.waiting.find(({ event }) => event.subject?.name === 'stopped')?.id);
+  });
+  expect(await created).toContain('created');
+  await page.getByRole('button', { name: 'Resume the cluster' }).click();
+});
+
+test("the user's controller runs in the cluster", async () => {
+  await page.evaluate((source) => window.drydock.cluster?.programs?.run('copier.ts', source), program);
+  await kubectl('create configmap original');
+  await expect.poll(() => kubectl('get configmap copy -o name')).toBe('configmap/copy\n');
+  await page.evaluate(() => window.drydock.cluster?.programs?.stop('copier.ts'));
+});
+
+test('a backup and a fork have the objects, and open as sandboxes of their own', async () => {
+  await kubectl('create configmap late');
+  const tab = await openTab();
+  await tab.evaluate(async () => {
+    const { storage, trace } = window.drydock.cluster!;
+    const [commit] = trace.events({ gates: ['committed'], subject: { name: 'original' } });
+    await storage!.saveAt({ revision: Number(commit!.subject!.resourceVersion), time: commit!.time });
+    await storage!.open(await storage!.save());
+  });
+  // Without emulated machines.
+  await tab.setViewportSize({ width: 390, height: 844 });
+  await tab.reload();
+  await tab.waitForFunction(() => window.drydock?.cluster !== undefined);
+  expect(await tab.evaluate(() => window.drydock.cluster?.dockerLink)).toBeUndefined();
+  await expect.poll(() => shell('kubectl get configmaps -o name', tab)).toContain('configmap/late');
+  await tab.close();
 });
 
 test('a lesson opens in another tab', async () => {
@@ -130,58 +165,49 @@ test('a lesson opens in another tab', async () => {
     .getByRole('button', { name: /^Start/ })
     .first()
     .click();
-  const lesson = await opened;
-  await expect(banner(lesson)).toContainText('This lesson uses Linux nodes in the tab');
-  await lesson.close();
+  await (await opened).close();
   expect(page.url()).toBe(clusterUrl);
-  await expect.poll(startsOfPod).toBe('1\n');
 });
 
-test('after Ctrl-C, the open tab resumes the cluster with another number of nodes', async () => {
-  expect(await up.interrupt()).toBe(0);
-  expect(up.output()).toContain('To remove it:  drydock down');
+test('the tab says that the cluster is down, and reconnects when it is back with another number of nodes', async () => {
+  await shell('echo mine > notes.txt');
+  process.kill(user.files.readRunning()!.pid, 'SIGKILL');
   await expect(banner(page)).toContainText('Run drydock up to continue');
-  await startUp('--nodes=1');
-  await expect.poll(up.output).toContain('1 node is Ready');
-  expect(await kubectl('get nodes -o name')).toBe('node/node-1\n');
-  expect((await contentsOf(engine.docker)).filter((name) => name.endsWith('drydock-node-2'))).toEqual([]);
-  await expect.poll(startsOfPod).toBe('1\n');
+  expect(await shell('kubectl get pods')).toContain('drydock up');
+  await up('--nodes=3');
+  await expect(banner(page)).toBeHidden();
+  await expect(page.getByRole('button', { name: /^Node node-3\b/ }).first()).toBeVisible();
+  const creations = await page.evaluate(
+    () => window.drydock.cluster?.trace.events({ gates: ['committed'], subject: { name: 'held' } }).length,
+  );
+  expect(creations).toBe(1);
 });
 
-test('down stops up, and the next up has the same objects and data', async () => {
-  expect((await user.down()).output).toContain('Kept the cluster');
-  expect(await up.exited).toBe(0);
-  const left = (await contentsOf(engine.docker)).filter((name) => !emptyEngine.includes(name));
-  expect(left.filter((name) => !name.startsWith('volume drydock-up-'))).toEqual([]);
-  await startUp('--nodes=2');
-  await expect.poll(up.output).toContain('2 nodes are Ready');
-  await expect.poll(startsOfPod).toBe('2\n');
-});
-
-test('a second browser needs a new link, and takes the nodes only when asked to', async ({ browser }) => {
+test('a second browser needs a link of its own', async ({ browser }) => {
   const second = await (await browser.newContext()).newPage();
   await second.goto(clusterUrl);
   await expect(banner(second)).toContainText('not authorized');
-  const again = user.up();
-  expect(await again.exited).toBe(1);
-  await second.goto(linkIn(again.output()));
-  await expect(banner(second)).toContainText('objects are not in this browser');
-  expect(await startsOfPod()).toBe('2\n');
-
-  second.once('dialog', (dialog) => dialog.accept());
-  await second.getByRole('button', { name: 'Use the nodes here' }).click();
-  await expect(banner(page)).toContainText('objects are not in this browser');
-  await expect.poll(() => kubectl('get nodes')).toMatch(/node-1 +Ready.*\nnode-2 +Ready/);
-  expect(await kubectl('get pods -o name')).toBe('');
+  await second.goto(await up());
+  await expect(podCard(second)).toBeVisible();
+  await expect(banner(page)).toBeHidden();
   await second.context().close();
 });
 
-test('after down --volumes, up starts a new cluster beside the old sandbox', async () => {
+test("after down --volumes, the old sandbox's files open in a copy, beside a new cluster in the foreground", async () => {
   await user.down('--volumes');
-  expect(await contentsOf(engine.docker)).toEqual(emptyEngine);
-  const link = await startUp(`--port=${new URL(clusterUrl).port}`);
-  await expect(banner(page)).toContainText('nodes and volumes were removed');
-  await page.goto(link);
-  await expect.poll(up.output).toContain('2 nodes are Ready');
+  const foreground = user.up('--foreground', '--nodes=1', `--port=${new URL(clusterUrl).port}`);
+  await expect(banner(page)).toContainText('This cluster was deleted');
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.getByRole('button', { name: 'Open a copy' }).click();
+  await page.waitForURL((url) => url.href !== clusterUrl);
+  await page.waitForFunction(() => window.drydock?.cluster !== undefined);
+  expect(await shell('cat notes.txt')).toBe('mine\n');
+
+  await expect.poll(foreground.output).toContain('export KUBECONFIG');
+  await page.setViewportSize({ width: 1366, height: 680 });
+  await page.goto(linkIn(foreground.output()));
   await expect(page.getByRole('button', { name: 'Sandbox: Docker cluster 2' })).toBeVisible();
+  await expect.poll(() => shell('kubectl get nodes -o name')).toBe('node/node-1\n');
+  expect(await foreground.interrupt()).toBe(0);
+  await expect(banner(page)).toContainText('not running');
 });

@@ -33,8 +33,6 @@ test.setTimeout(600_000);
 
 /** The learner types this, so that it can be searched for in the requests. */
 const privateText = 'ada-lovelace';
-/** The page asks whether `drydock up` is serving it. */
-const serverProbe = '/bridge/up';
 /** The headers that a browser adds by itself. */
 const browserHeaders =
   /^(host|(proxy-)?connection|user-agent|accept.*|sec-.+|origin|referer|range|if-.+|cache-control|pragma|upgrade-insecure-requests|service-worker)$/;
@@ -115,7 +113,7 @@ async function readPrivacyPage(page: Page): Promise<void> {
 function isSiteFile({ url }: RecordedRequest): boolean {
   const { pathname, search } = new URL(url);
   const isFixedQuery = /^(\?[\da-f]+(&range|&whole=\d+)?|\?cluster=lesson)?$/.test(search);
-  return isFixedQuery && (pathname === serverProbe || existsSync(join(dist, decodeURIComponent(pathname))));
+  return isFixedQuery && existsSync(join(dist, decodeURIComponent(pathname)));
 }
 
 test('a whole lesson requests only the files of its site', { tag: '@release' }, async ({ page, site, recorder }) => {

@@ -52,6 +52,8 @@ export interface Launch extends Pick<ClusterState, 'id' | 'socketPath' | 'userKu
   site: SiteSettings;
   /** The built page. */
   directory: string;
+  /** The URL of the `drydock` command's module. */
+  entry: string;
   /** The page's port, if the user has chosen one. */
   port?: number | undefined;
   /** Starts even if data is lost: that of damaged disks, or the objects that are still in a browser. */
@@ -111,6 +113,7 @@ export class UpRun {
       keys,
       site: site.url,
       clock,
+      entry: new URL(this.#launch.entry),
       onInvitation: () => this.#publish({ link: endpoint.invitation() }),
       cluster: new Promise((resolve) => {
         this.#offerCluster = resolve;

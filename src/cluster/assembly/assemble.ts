@@ -67,6 +67,7 @@ export interface AssembledCluster<Program, H extends Host<Program> = Host<Progra
   fetchEtcd: Requests['fetchEtcd'];
   fetchNode: Requests['fetchNode'];
   readonly host: H;
+  readonly conductor: Conductor;
   readonly clock: H['clock'];
   readonly faults: InjectedFaults<Program>['api'];
   readonly plan: ClusterPlan;

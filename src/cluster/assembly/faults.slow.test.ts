@@ -1,4 +1,4 @@
-// The same faults, and pause and step, on each host that runs in this thread and with each store.
+// The same faults, and pause and step, on each host that runs in this thread, with each store, and through a viewer.
 
 import { hash } from 'node:crypto';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -16,6 +16,7 @@ import { MemoryStore } from '../in-process/memory-store.ts';
 import { nodeHost } from '../in-process/node-host.ts';
 import { controllerManagerProcess } from '../processes/kube-controller-manager.ts';
 import { schedulerProcess } from '../processes/kube-scheduler.ts';
+import { serveViewers } from '../testing/viewers.ts';
 
 const pods = '/api/v1/namespaces/default/pods';
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -27,9 +28,11 @@ const aWhile = 300;
 interface Setup {
   host: 'Node' | 'simulated links' | 'simulated calls';
   store: 'Raft' | 'memory';
+  /** Whether the tests use the cluster over a link. */
+  viewed?: boolean;
 }
 
-function start({ host, store }: Setup, controlPlane: Partial<typeof defaultClusterConfig.controlPlane>) {
+function start({ host, store, viewed }: Setup, controlPlane: Partial<typeof defaultClusterConfig.controlPlane>) {
   const openDisk = createMemoryDisks().open;
   const parts = {
     config: {
@@ -47,16 +50,18 @@ function start({ host, store }: Setup, controlPlane: Partial<typeof defaultClust
   const simulated = host === 'Node' ? undefined : startSimulatedCluster({ openDisk, network }, parts);
   const cluster = simulated ?? startInProcessCluster({ ...parts, host: nodeHost({ openDisk }) });
   onTestFinished(() => cluster.stop());
+  const viewer = viewed ? serveViewers(cluster).open().cluster : undefined;
+  const used = viewer ?? cluster;
   /** It keeps running while the cluster is paused. */
   const time = simulated?.simulation ?? realClock;
 
   const send = (method: string, path: string, body?: object, headers = {}) =>
-    cluster.fetch(path, {
+    used.fetch(path, {
       method,
       headers: { 'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json', ...headers },
       ...(body && { body: JSON.stringify(body) }),
     });
-  const get = async (path: string) => (await cluster.fetch(path)).json();
+  const get = async (path: string) => (await used.fetch(path)).json();
   const create = async (name: string) => (await send('POST', configMaps, { metadata: { name } })).status;
   const createPod = (name: string) =>
     send('POST', pods, { metadata: { name }, spec: { containers: [{ name, image: 'nginx' }] } });
@@ -70,9 +75,15 @@ function start({ host, store }: Setup, controlPlane: Partial<typeof defaultClust
   const until = (check: () => unknown) => poll(async () => Boolean(await check()), { clock: timers, interval: 20 });
 
   const run = <T>(work: Promise<T>) => simulated?.simulation.finish(work) ?? work;
-  const { faults, conductor, clock, trace } = cluster;
+  /** Resolves when the cluster has handled the viewer's calls, and the viewer has seen their effects. */
+  const synced = async () => {
+    if (!viewer) return;
+    await viewer.inspect('etcd-1');
+    await until(() => used.trace.lastSeq === cluster.trace.lastSeq && used.clock.paused === cluster.clock.paused);
+  };
+  const { faults, conductor, clock, trace } = used;
   return {
-    ...{ cluster, faults, conductor, clock, trace, time, run, wait, until, isPending },
+    ...{ cluster, used, synced, faults, conductor, clock, trace, time, run, wait, until, isPending },
     ...{ send, get, create, createPod, nodeOf, isRunning },
   };
 }
@@ -91,10 +102,11 @@ async function on<T>(setup: Setup, body: (harness: Harness) => Promise<T>, contr
 describe.each<Setup>([
   { host: 'Node', store: 'Raft' },
   { host: 'Node', store: 'memory' },
+  { host: 'Node', store: 'Raft', viewed: true },
   { host: 'simulated links', store: 'Raft' },
   { host: 'simulated calls', store: 'Raft' },
   { host: 'simulated calls', store: 'memory' },
-])('$host with $store', { timeout: 60_000 }, (setup) => {
+])('$host with $store, viewed: $viewed', { timeout: 60_000 }, (setup) => {
   test('a killed, partitioned or frozen node starts no pods until it is back', () =>
     on(setup, async ({ faults, createPod, nodeOf, isRunning, get, until, wait }) => {
       const cases: [string, () => void, () => void][] = [
@@ -168,7 +180,7 @@ describe.each<Setup>([
   );
 
   test('an error, a conflict and a lost response affect only the requests that a rule selects', () =>
-    on(setup, async ({ faults, send, create, get, trace }) => {
+    on(setup, async ({ faults, send, create, get, trace, synced }) => {
       const path = `${configMaps}/a`;
       await faults.setRequests(admin, [
         { fault: 'error', code: 429, verbs: ['create'], resource: 'configmaps', times: 1 },
@@ -193,6 +205,7 @@ describe.each<Setup>([
       await faults.setRequests(admin, []);
       expect((await send('PATCH', path, change)).status).toBe(200);
 
+      await synced();
       const changes = trace.events({ gates: ['process'], component: admin }).map(describeIntents);
       expect(changes.slice(1)).toEqual([
         'gets no response for 1 create request on configmaps, gets a conflict for update/patch requests',
@@ -207,10 +220,10 @@ describe.each<Setup>([
     }));
 
   test('a stalled watch delivers its events in order once the fault is cleared', () =>
-    on(setup, async ({ cluster, faults, create, get, until, wait }) => {
+    on(setup, async ({ used, faults, create, get, until, wait }) => {
       const { resourceVersion } = (await get(configMaps)).metadata;
       async function watch(): Promise<string[]> {
-        const { body } = await cluster.fetch(`${configMaps}?watch=1&resourceVersion=${resourceVersion}`);
+        const { body } = await used.fetch(`${configMaps}?watch=1&resourceVersion=${resourceVersion}`);
         const names: string[] = [];
         const read = async () => {
           for await (const line of linesOf(body!)) names.push(JSON.parse(line).object.metadata.name);
@@ -247,7 +260,7 @@ describe.each<Setup>([
   test('all API servers share the count of a rule, which survives their restart', () =>
     on(
       setup,
-      async ({ cluster, faults, until }) => {
+      async ({ cluster, faults, until, synced }) => {
         const headers = { authorization: `Bearer ${cluster.plan.credentials[0]!.token}` };
         const statusFrom = async (server: number) =>
           (await cluster.host.outside.fetch(`http://kube-apiserver-${server}:6443${configMaps}`, { headers })).status;
@@ -257,6 +270,7 @@ describe.each<Setup>([
         expect([await statusFrom(1), await statusFrom(2)]).toEqual([500, 500]);
         faults.kill('kube-apiserver-2');
         faults.start('kube-apiserver-2');
+        await synced();
         await until(allRun);
         expect([await statusFrom(2), await statusFrom(1), await statusFrom(2)]).toEqual([500, 200, 200]);
       },
@@ -264,11 +278,12 @@ describe.each<Setup>([
     ));
 
   test('a pause stops time and timers but not requests, a step releases one gate, and a breakpoint pauses', () =>
-    on(setup, async ({ cluster, conductor, clock, createPod, nodeOf, isRunning, until, wait }) => {
+    on(setup, async ({ cluster, synced, conductor, clock, createPod, nodeOf, isRunning, until, wait }) => {
       const reported: boolean[] = [];
       clock.subscribe(() => reported.push(clock.paused));
       await wait();
       conductor.pause(['bind']);
+      await synced();
       const pausedAt = clock.now();
       let hasFired = false;
       cluster.host.timers.after(1, () => {

@@ -12,6 +12,7 @@ import type { Faults, ProcessStatus } from '../cluster.ts';
 import { allNodes, nodeOfProcess, nodesInRack, processesOn } from '../config/config.ts';
 import { underlayOf } from '../config/underlay.ts';
 import { isCutOff } from '../cuts.ts';
+import { faultTargets } from '../fault-targets.ts';
 import { Partitions } from '../partitions.ts';
 import type { DockerFaults } from '../processes/process.ts';
 import type { Host } from './host.ts';
@@ -45,21 +46,20 @@ export class InjectedFaults<Program> {
         return [...processesOn(table.config, nodeOrRack), ...rackMembers];
       },
     );
-    const racks = () => table.config.racks?.map(({ name }) => name) ?? [];
-    const end = (name: string) => (name === fileServer ? name : this.#known(name, [...racks(), '*']));
+    const known = faultTargets(table);
     this.api = {
-      kill: (name) => this.#kill(this.#known(name, racks())),
+      kill: (name) => this.#kill(known.processOrRack(name)),
       start: (name) => {
-        this.#known(name, racks());
+        known.processOrRack(name);
         expectWork(host.timers, recoveryMs);
         for (const node of nodesInRack(table.config, name)) void table.start(node);
         // Only its kubelet can start a static pod's process.
         void table.start(nodeOfProcess(table.config, name)?.name ?? name);
       },
-      cut: (a, b) => this.#setCut(end(a), end(b), true),
-      heal: (a, b) => this.#setCut(end(a), end(b), false),
+      cut: (a, b) => this.#setCut(known.linkEnd(a), known.linkEnd(b), true),
+      heal: (a, b) => this.#setCut(known.linkEnd(a), known.linkEnd(b), false),
       cuts: this.#partitions.cuts,
-      setTrouble: (name, faults) => this.#setFaults(this.#known(name), readProcessFaults(faults)),
+      setTrouble: (name, faults) => this.#setFaults(known.process(name), readProcessFaults(faults)),
       troubles: this.#processFaults,
       setRequests: async (user, rules) => {
         const module = await loadModule(() => import('./request-rules.ts'));
@@ -101,13 +101,6 @@ export class InjectedFaults<Program> {
 
   publishDockerFaults(names = this.#dockerNodes()): void {
     for (const name of names) this.#table.run(name)?.setDockerFaults(this.#dockerFaultsOf(name));
-  }
-
-  /** Returns `name`. Throws unless it is a process or one of `others`. */
-  #known(name: string, others: string[] = []): string {
-    if (this.#table.status(name) || others.includes(name)) return name;
-    const choices = [...this.#table.processes().map((process) => process.name), ...others];
-    throw new Error(`unknown process "${name}": choose from ${choices.join(', ')}`);
   }
 
   #kill(name: string): void {

@@ -15,8 +15,7 @@ import {
 import { readResources } from '../config/node-resources.ts';
 import type { WorkerCluster } from './worker-cluster.ts';
 
-type Changeable = Pick<WorkerCluster, 'config' | 'addNode' | 'removeNode' | 'fetch'> &
-  Pick<Cluster, 'faults' | 'dockerLink'>;
+type Changeable = Pick<WorkerCluster, 'config' | 'addNode' | 'removeNode' | 'fetch'> & Pick<Cluster, 'faults'>;
 
 /** `keep` stores the configuration for the next visit. */
 export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) => void): NodePool {
@@ -48,7 +47,6 @@ export function nodePoolOf(cluster: Changeable, keep: (config: ClusterConfig) =>
   function whyNot(change: 'add' | 'remove', rack?: string): string | undefined {
     const workers = workerNodes(cluster.config);
     if (leaving) return `${leaving} is being removed`;
-    if (cluster.dockerLink) return 'Set the number of nodes with drydock up --nodes=N';
     if (workers.some(({ runtime }) => runtime === 'docker')) return 'Remove the Docker hosts first';
     if (change === 'remove') return workers.length > 1 ? undefined : 'At least one node is required';
     if (isNextNameTaken()) return 'The name of the next node is already in use';

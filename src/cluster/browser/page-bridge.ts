@@ -15,6 +15,7 @@ import { dockerClusterOf } from '../sandbox/kinds.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { mayUseLocalServer, takesFreeContext } from '../storage/sandboxes/trust.ts';
 import { storedKey } from '../storage/site/server-keys.ts';
+import { Visitors } from '../visitors.ts';
 import { BridgeRequests } from './bridge-requests.ts';
 import { connectToServer, dockerClusterKey, redeemInvitation, serverAddress, unknownKey } from './local-server.ts';
 
@@ -69,6 +70,7 @@ export class PageBridge implements ClusterBridge {
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #subscribers = new Set<() => void>();
+  readonly #visitors: Visitors;
   readonly #requests: BridgeRequests;
   readonly #change: BridgedCluster;
   readonly #ending = new AbortController();
@@ -83,7 +85,9 @@ export class PageBridge implements ClusterBridge {
     this.#cluster = cluster;
     this.#clock = clock;
     this.#change = change;
-    this.#requests = new BridgeRequests(cluster, clock, change.frontKey, () => {
+    this.#visitors = new Visitors(clock);
+    this.#requests = new BridgeRequests(cluster, change.frontKey, this.#visitors);
+    this.#visitors.subscribe(() => {
       change.used(this.visitors.length > 0);
       this.#notify();
     });
@@ -101,7 +105,7 @@ export class PageBridge implements ClusterBridge {
   }
 
   get visitors(): readonly BridgeClient[] {
-    return this.#requests.visitors;
+    return this.#visitors.all;
   }
 
   subscribe(callback: () => void): () => void {
@@ -172,7 +176,7 @@ export class PageBridge implements ClusterBridge {
 
   end(): void {
     this.#ending.abort();
-    this.#requests.end();
+    this.#visitors.close();
     this.#socket?.close(normalClosure);
   }
 
@@ -206,7 +210,7 @@ export class PageBridge implements ClusterBridge {
   #closed(code: number): void {
     this.#socket = undefined;
     this.open = false;
-    this.#requests.forgetVisitors();
+    this.#visitors.forget();
     this.#notify();
     if (code === unknownKey) void ownKey.write(undefined);
     if (this.#ending.signal.aborted) return;

@@ -3,7 +3,6 @@
 //
 // Invariant: exactly one tab runs the cluster; another takes over without a reload when it closes or hands over.
 
-import { collectGarbageAfterWork } from '../../env/gc.ts';
 import { randomInt, randomUuid } from '../../env/random.ts';
 import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
 import type { DetailedEstimate } from '../../env/storage-estimate.ts';
@@ -11,7 +10,6 @@ import { systemRandom } from '../../env/system-random.ts';
 import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
-import { dockerClusterConfig } from '../config/docker-cluster.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
 import { dockerClusterOf, replaySlot } from '../sandbox/kinds.ts';
 import {
@@ -33,19 +31,16 @@ import { readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
 import { mayUseLocalServer, needsHostApproval } from '../storage/sandboxes/trust.ts';
 import { usesPageCache } from '../storage/site/page-cache.ts';
 import { requestPersistence } from '../storage/site/persistent-storage.ts';
-import type { DockerLink } from './docker-link.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
 import { nodePoolOf } from './node-pool.ts';
 import type { OfflineOptions } from './offline.ts';
 import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
 import { shareCluster } from './share-cluster.ts';
+import { collectTraceGarbage } from './trace-garbage.ts';
 import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 
 export { acceptInvitations } from './page-bridge.ts';
-
-/** Rendering this many trace events produces enough garbage to be worth a collection. */
-const eventsPerGc = 500;
 
 export interface PageClusterOptions extends Pick<OfflineOptions, 'saveLessons'> {
   config?: ClusterConfig;
@@ -61,9 +56,11 @@ export interface PageClusterOptions extends Pick<OfflineOptions, 'saveLessons'> 
 const imagePollInterval = 4000;
 const implausibleFileBytes = 100e6;
 
-/** Starts or follows the cluster. Rejects with advice if the browser lacks a required feature. */
+/** Starts, follows or views the cluster. Rejects with advice if the browser lacks a required feature. */
 export async function startPageCluster(options: PageClusterOptions): Promise<Cluster> {
   if (!isSecureContext) throw new Error(insecure(location));
+  const dockerCluster = dockerClusterOf(currentSandbox);
+  if (dockerCluster) return (await import('./docker-viewer.ts')).viewDockerCluster(dockerCluster);
   const config = configNow(options);
   const lock = await lockCluster(config.name);
   return 'now' in lock ? run(options, lock.now) : follow(config, options, lock.later);
@@ -72,9 +69,7 @@ export async function startPageCluster(options: PageClusterOptions): Promise<Clu
 /** The currently stored configuration, which the leader tab may change. */
 function configNow({ config }: PageClusterOptions): ClusterConfig {
   const base = config ?? storedConfig(readSetting);
-  const withNodes = dockerClusterOf(currentSandbox)
-    ? dockerClusterConfig(allNodes(base).length, base)
-    : withDockerHosts(base, JSON.parse(readSetting(dockerHostsKey) ?? '[]'));
+  const withNodes = withDockerHosts(base, JSON.parse(readSetting(dockerHostsKey) ?? '[]'));
   return { ...withNodes, ...storedExternalEtcd(readSetting), ...(!config && { name: currentSandbox.id }) };
 }
 
@@ -112,21 +107,18 @@ async function follow(
 }
 
 async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Cluster> {
-  const dockerCluster = dockerClusterOf(currentSandbox);
-  let dockerLink: DockerLink | undefined;
   let egress: EgressPolicy | undefined;
   try {
     // The tab that held the lock may have changed the settings, or deleted the sandbox.
     await records.refresh(['sandboxes', 'sandboxSettings']);
     if (!findSandbox(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
-    if (dockerCluster) dockerLink = await (await import('./docker-link.ts')).DockerLink.open(dockerCluster);
     if (needsHostApproval(currentSandbox)) egress = (await import('./host-approvals.ts')).hostApprovals;
   } catch (error) {
     lock.release();
     throw error;
   }
   const config = configNow(options);
-  const wantsLinux = !options.small && !dockerLink;
+  const wantsLinux = !options.small;
   const [image] = await Promise.all([wantsLinux && findNodeImage(options.base), repairUsage().catch(() => {})]);
   const clockKey = `drydock/clock/${config.name}`;
   const clockOffset = Math.max(0, Number(readSetting(clockKey) ?? 0) || 0);
@@ -138,13 +130,13 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   };
   const cluster = startWorkerCluster(config, {
     // Without assets, a cluster has hollow nodes and no default add-ons.
-    ...(image || dockerLink ? { assets: options.base } : {}),
+    ...(image ? { assets: options.base } : {}),
     egress,
     isolated: !mayUseLocalServer(currentSandbox),
     volumes: volumesOf(config.name, readSetting(volumeSetKey)),
     // A lagging clock catches up on reload, like that of a machine that was powered off.
     clockOffset,
-    ...(wantsLinux || dockerLink || config.kubeadm ? { pki: certificates(config, wallNow() + clockOffset) } : {}),
+    ...(wantsLinux || config.kubeadm ? { pki: certificates(config, wallNow() + clockOffset) } : {}),
     rememberClockOffset: (offset) => writeSetting(clockKey, String(Math.round(offset))),
     electionId: (process, restarted) => {
       const key = `drydock/election/${config.name}/${process}`;
@@ -152,7 +144,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
       writeSetting(key, id);
       return id;
     },
-    localServer: dockerLink ? () => dockerLink.localServer() : localServer,
+    localServer,
     seed,
     onWrite: requestPersistence,
     onEtcdWrite: keepIfReplay,
@@ -168,16 +160,13 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     keepIfReplay();
     writeSetting(configKey, JSON.stringify(changed));
   });
-  cluster.dockerLink = dockerLink;
 
   const ending = new AbortController();
   const { signal } = ending;
   let watchers = 0;
   let hasExternalClients = false;
-  const isInUse = () => watchers > 0 || hasExternalClients || dockerLink?.state === 'connected';
+  const isInUse = () => watchers > 0 || hasExternalClients;
   const updateVisibility = () => cluster.clock.setHidden(document.hidden && !isInUse());
-  dockerLink?.subscribe(updateVisibility);
-  dockerLink?.serve(cluster, signal);
   const storeDockerHosts = () => {
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
@@ -228,13 +217,11 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   document.addEventListener('visibilitychange', updateVisibility, { signal });
   updateVisibility();
   void maintainStorage();
-  const noteWork = collectGarbageAfterWork(eventsPerGc);
-  cluster.trace.subscribe((events) => noteWork(events.length));
+  collectTraceGarbage(cluster.trace);
   let nodeImage: Promise<void> | undefined;
   if (image) nodeImage = Promise.resolve();
   else if (wantsLinux) nodeImage = adoptImageWhenBuilt(cluster, options.base);
-  // The Docker cluster cannot run without its local server, so it has no use for an offline copy.
-  if (import.meta.env.PROD && !dockerLink)
+  if (import.meta.env.PROD)
     void import('./offline.ts').then(({ registerServiceWorker }) =>
       registerServiceWorker(cluster, { ...options, nodeImage }),
     );

@@ -21,3 +21,11 @@ export function lockCluster(cluster: string): Promise<{ now: ClusterLock } | { l
     });
   });
 }
+
+/** For tabs that show a sandbox without writing to its disks. */
+export function shareLock(cluster: string): Promise<ClusterLock> {
+  return new Promise((take) => {
+    const hold = () => new Promise<void>((release) => take({ release }));
+    void navigator.locks.request(lockNameOf(cluster), { mode: 'shared' }, hold);
+  });
+}

@@ -1,7 +1,10 @@
 // Creates the Web Workers of a cluster. Each URL is written out, so that the bundler finds the worker's entry point.
 
+import { reloadAdvice } from '../../env/load-module.ts';
+import { retainWorker } from '../../env/worker/retain-worker.ts';
 import { fileServer } from '../../machine/file-server/address.ts';
 import type { ProcessRole } from '../config/config.ts';
+import type { ProgramWorker } from '../user-code/user-programs.ts';
 
 export type SpawnWorker = (name: string) => Worker;
 
@@ -22,6 +25,17 @@ export const spawnEmulator = () =>
 
 export const spawnEtcdProxy = (name: string) =>
   new Worker(new URL('../../../workers/external-etcd.ts', import.meta.url), { type: 'module', name });
+
+export function spawnProgram(name: string, onError: (message: string) => void): ProgramWorker {
+  const worker = retainWorker(
+    new Worker(new URL('../../../workers/user-code.ts', import.meta.url), { type: 'module', name }),
+  );
+  worker.onerror = (event) => {
+    event.preventDefault();
+    onError(event.message || `The program's worker could not be loaded. ${reloadAdvice}`);
+  };
+  return { endpoint: worker, terminate: () => worker.terminate() };
+}
 
 export const spawnFileServer = () =>
   new Worker(new URL('../../../workers/file-server.ts', import.meta.url), { type: 'module', name: fileServer });

@@ -11,7 +11,7 @@ import { adminUser, apiServerUrl, tokenOf } from '../config/plan.ts';
 import { diskOf } from '../storage/names.ts';
 import { WorkerPrograms } from '../user-code/user-programs.ts';
 import { sitePrefix } from './site.ts';
-import { type SpawnWorker, spawn, spawnEtcdProxy } from './spawn-worker.ts';
+import { type SpawnWorker, spawn, spawnEtcdProxy, spawnProgram } from './spawn-worker.ts';
 import type { WorkerClusterOptions } from './worker-cluster-options.ts';
 import { WorkerHost } from './worker-host.ts';
 
@@ -19,9 +19,6 @@ export interface WorkerCluster extends AssembledCluster<SpawnWorker, WorkerHost>
   storage?: Cluster['storage'];
   bridge?: Cluster['bridge'];
   nodePool?: Cluster['nodePool'];
-  dockerLink?: Cluster['dockerLink'];
-  /** A request to any process on the cluster's network. */
-  ask(url: string, init?: RequestInit): Promise<Response>;
   /** Restarts as Linux nodes those that started hollow because the image was missing. */
   adoptAssets(assets: string): void;
 }
@@ -45,6 +42,7 @@ export function startWorkerCluster(config: ClusterConfig, options: WorkerCluster
   const { host, clock, plan, table } = assembled;
   const programs = new WorkerPrograms({
     clock: host.timers,
+    spawn: spawnProgram,
     attach: (name) => ({ control: host.attach(name), workerInit: host.workerInit(name) }),
     detach: (name) => host.detach(name),
     fetch: host.outside.fetch,
@@ -58,7 +56,6 @@ export function startWorkerCluster(config: ClusterConfig, options: WorkerCluster
       return plan.config;
     },
     programs,
-    ask: host.outside.fetch,
     fetch(path, init) {
       const isRead = ['GET', 'HEAD'].includes(init?.method ?? 'GET');
       const isDryRun = /[?&]dryRun=All/.test(path);

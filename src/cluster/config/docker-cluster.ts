@@ -2,25 +2,14 @@
 
 import { type ClusterConfig, defaultClusterConfig } from './config.ts';
 
-/** The response to GET bridge/up. */
+/** The response to GET bridge/up. The WebSocket at bridge/up/ID carries the protocol of ../link/. */
 export interface DockerClusterInfo {
   id: string;
-  nodes: number;
-  /** The ID of the sandbox that stores the cluster's objects, once one has connected. */
-  sandbox?: string | undefined;
+  /** The ID of the sandbox that still has the cluster's objects, as release 0.7 stored them. */
+  awaitedSandbox?: string | undefined;
 }
 
-/**
- * The WebSockets at bridge/up/CLUSTER/SANDBOX/CHANNEL. "api" carries requests to the API server. "claim" does the same,
- * and first makes the sandbox the cluster's. "docker" carries one node. "other" is held by a tab with another sandbox.
- * "held" reports that a client's write waits because the cluster is paused, and is closed at once.
- */
-export type DockerClusterChannel = 'api' | 'claim' | 'docker' | 'other' | 'held';
-
 export const maxDockerNodes = 8;
-
-/** A WebSocket close code: the browser is about to freeze the tab. */
-export const tabFrozen = 4411;
 
 /** A cluster of workers only on the engine. Their pod CIDRs are fixed, so that their networks can be created early. */
 export function dockerClusterConfig(nodes: number, base: ClusterConfig = defaultClusterConfig): ClusterConfig {

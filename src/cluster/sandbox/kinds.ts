@@ -47,7 +47,7 @@ export const replaySlot = 'replay';
 
 const dockerSlotPrefix = 'docker-';
 
-/** The slot of the sandbox that stores the objects of a cluster from `drydock up`. */
+/** The slot of the sandbox that shows a cluster from `drydock up`. */
 export const dockerSlotOf = (cluster: string): string => dockerSlotPrefix + cluster;
 
 /** The ID of the cluster from `drydock up` that a sandbox is for, if any. A copy has no slot, and so has Linux nodes. */

@@ -1,7 +1,6 @@
 // `drydock.cluster.storage`. The operations are loaded on demand.
 
-import type { WorkerCluster } from '../browser/worker-cluster.ts';
-import type { ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
+import type { Cluster, ClusterStorage, ConfirmExistingData, OpenOptions, TransferOptions } from '../cluster.ts';
 import { records } from './learner/records.ts';
 import { findSandbox, updateSandbox } from './sandboxes/list.ts';
 import { selectSandbox } from './sandboxes/navigation.ts';
@@ -9,13 +8,13 @@ import { selectSandbox } from './sandboxes/navigation.ts';
 export class PageStorage implements ClusterStorage {
   /** Resolves when no operation is in progress that a handover to another tab would interrupt. */
   settled: Promise<unknown> = Promise.resolve();
-  readonly #cluster: WorkerCluster;
+  readonly #cluster: Cluster;
   /** The ID of the sandbox in each file that `setAside` has returned. */
   readonly #asides = new WeakMap<Blob, string>();
   /** `open` has selected another sandbox, and the page has not been reloaded yet. */
   #opened = false;
 
-  constructor(cluster: WorkerCluster) {
+  constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 

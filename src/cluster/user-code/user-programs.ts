@@ -1,20 +1,25 @@
-// User programs in the page. Each runs in a worker, as a process named after its file that can be paused and stepped.
+// User programs. Each runs in a worker, as a process named after its file that can be paused and stepped.
 //
 // Invariants: nothing starts automatically; a stopped program holds no port of the cluster.
 
 import * as Comlink from 'comlink';
 import { type Cancel, type Clock, timeoutSignal } from '../../env/clock.ts';
-import { reloadAdvice } from '../../env/load-module.ts';
 import type { WorkerInit } from '../../env/worker/control.ts';
-import { retainWorker } from '../../env/worker/retain-worker.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { UserProgram, UserPrograms } from '../cluster.ts';
 import { maxLines } from './output.ts';
 import type { ProgramEvents, UserCodeWorker } from './worker.ts';
 
+/** A Web Worker or a worker thread that runs worker.ts. */
+export interface ProgramWorker {
+  endpoint: Comlink.Endpoint;
+  terminate(): void;
+}
+
 export interface UserProgramsOptions {
   /** Runs while the cluster is paused. */
   clock: Clock;
+  spawn(name: string, onError: (message: string) => void): ProgramWorker;
   /** Attaches a process to the cluster's network and returns its control port. */
   attach(name: string): { control: MessagePort; workerInit: WorkerInit };
   detach(name: string): void;
@@ -25,7 +30,7 @@ export interface UserProgramsOptions {
 
 interface Entry {
   program: UserProgram;
-  worker?: Worker;
+  worker?: ProgramWorker;
   cancel: Cancel;
 }
 
@@ -54,19 +59,13 @@ export class WorkerPrograms implements UserPrograms {
 
   run(name: string, source: string): void {
     this.stop(name);
-    const worker = retainWorker(
-      new Worker(new URL('../../../workers/user-code.ts', import.meta.url), { type: 'module', name }),
-    );
+    const worker = this.#parts.spawn(name, (message) => fail(message));
     const cancel = this.#parts.clock.after(startTimeoutMs, () => this.#change(entry, { state: 'hung' }));
     const entry: Entry = { program: { name, state: 'starting', lines: [], source }, worker, cancel };
     this.#entries.set(name, entry);
-    const remote = Comlink.wrap<UserCodeWorker>(worker);
+    const remote = Comlink.wrap<UserCodeWorker>(worker.endpoint);
     const fail = (message: string) => {
       if (entry.worker === worker) this.#end(entry, 'failed', message);
-    };
-    worker.onerror = (event) => {
-      event.preventDefault();
-      fail(event.message || `The program's worker could not be loaded. ${reloadAdvice}`);
     };
     const { control, workerInit } = this.#parts.attach(name);
     const { server, token } = this.#parts;

@@ -1,4 +1,4 @@
-// The worker of a user program. Only the sandbox runs the program's code: the worker lets the page end it at any time.
+// The worker of a user program. Only the sandbox runs the program's code: the worker lets its host end it at any time.
 
 import * as Comlink from 'comlink';
 import { dilatedClock } from '../../env/dilation/clock.ts';
@@ -34,4 +34,5 @@ const api = {
 
 export type UserCodeWorker = typeof api;
 
-Comlink.expose(api);
+/** By default, on a Web Worker's own scope. */
+export const exposeProgram = (endpoint?: Comlink.Endpoint): void => Comlink.expose(api, endpoint);

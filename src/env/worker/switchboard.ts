@@ -17,6 +17,7 @@ export interface SwitchboardEvents {
   trace(records: StampedRecord[]): void;
   arrived(process: string, id: number, record: StampedRecord): void;
   cpu?(sample: CpuSample): void;
+  served?(process: string, address: string): void;
 }
 
 /** In dilated ms, so that a busy computer does not use it up. A static pod's node may have to download its image. */
@@ -160,6 +161,7 @@ export class Switchboard {
       case 'serve':
         this.#addresses.set(message.address, [...(this.#addresses.get(message.address) ?? []), from]);
         this.stopExpecting(message.address);
+        this.#events.served?.(from, message.address);
         return;
       case 'started':
         this.#onStarted.get(from)?.();

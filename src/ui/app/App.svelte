@@ -3,14 +3,7 @@
   import { onMount } from 'svelte';
   import { showsOtherSite, siteCourse } from '../../cluster/browser/site.ts';
   import { dockerClusterOf, replaySlot } from '../../cluster/sandbox/kinds.ts';
-  import {
-    currentSandbox,
-    keepSandbox,
-    listSandboxes,
-    needsHostApproval,
-    readStored,
-    unsaved,
-  } from '../../cluster/storage/index.ts';
+  import { currentSandbox, keepSandbox, needsHostApproval, readStored, unsaved } from '../../cluster/storage/index.ts';
   import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
   import type { LessonCatalog } from '../learn/session/catalog.ts';
   import { lastLesson } from '../learn/session/last-lesson.ts';
@@ -38,7 +31,6 @@
   const session = new LessonSession(lessons, workspace);
   const leftOpen = layout.whole && !layout.window ? lastLesson() : undefined;
   const isDockerCluster = dockerClusterOf(currentSandbox) !== undefined;
-  const hasDockerCluster = !layout.window && listSandboxes().some(dockerClusterOf);
   // The banner notices the edits that make a disposable replay permanent, so that gets one even without its setting.
   const isDisposableReplay = currentSandbox.slot === replaySlot && currentSandbox.disposable;
   const isReplay = !layout.window && (isDisposableReplay || readStored('whatif-replay', undefined) !== undefined);
@@ -94,10 +86,6 @@
     {#if isDockerCluster}
       {#await import('../sandboxes/DockerLinkBanner.svelte') then { default: DockerLinkBanner }}<DockerLinkBanner
         />{/await}
-    {:else if hasDockerCluster}
-      {#await import('../sandboxes/DockerElsewhereBanner.svelte') then { default: DockerElsewhereBanner }}
-        <DockerElsewhereBanner />
-      {/await}
     {/if}
     {#if leftOpen}
       {#await import('../learn/player/ResumeBanner.svelte') then { default: ResumeBanner }}

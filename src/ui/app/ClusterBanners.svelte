@@ -9,7 +9,7 @@
   const real = $derived(connection.cluster?.real);
   const bridge = $derived(connection.cluster?.bridge);
 
-  /** Without `drydock up`, every node fails. DockerLinkBanner says why. */
+  /** DockerLinkBanner then explains the outage. */
   let lacksDockerLink = $state(false);
 
   $effect(() => {
@@ -61,7 +61,7 @@
     </p>
     <button type="button" class="btn" onclick={() => connection.startFailed()}>Start</button>
   </div>
-{:else if connection.cluster && !connection.cluster.config.kubeadm && lists.nodes.state === 'broken'}
+{:else if connection.cluster && !connection.cluster.config.kubeadm && !lacksDockerLink && lists.nodes.state === 'broken'}
   <div class="sized banner waiting" role="status">
     <Icon name="warning" />
     <p><strong>The API server is not responding.</strong> Showing the last known state. {lists.nodes.error}</p>

@@ -1,6 +1,7 @@
 <!-- The help dialog. -->
 <script lang="ts">
-  import { loadPage } from '../../cluster/storage/index.ts';
+  import { dockerClusterOf } from '../../cluster/sandbox/kinds.ts';
+  import { currentSandbox, loadPage } from '../../cluster/storage/index.ts';
   import { manualUrl } from '../../lib/manual.ts';
   import Dialog from '../common/Dialog.svelte';
   import Glossary from '../glossary/Glossary.svelte';
@@ -12,17 +13,17 @@
   let { open = $bindable() }: { open: boolean } = $props();
   const { connection, dialogs, layout, lists } = useFeatures();
 
+  const isDockerCluster = dockerClusterOf(currentSandbox) !== undefined;
+
   const title = $derived.by(() => {
     if (layout.window) return 'Viewing a real cluster';
-    return `A whole Kubernetes cluster, ${connection.cluster?.dockerLink ? 'on your Docker engine' : 'in this tab'}`;
+    return `A whole Kubernetes cluster, ${isDockerCluster ? 'on your Docker engine' : 'in this tab'}`;
   });
 
   async function startOver() {
     const question =
       'Delete this cluster and everything in it? Your files in the editor and your other sandboxes are kept.';
-    const volumes =
-      ' Its pods are removed from Docker, but its volumes stay there until you run drydock down --volumes.';
-    if (!confirm(connection.cluster?.dockerLink ? question + volumes : question)) return;
+    if (!confirm(question)) return;
     await connection.cluster?.destroy();
     clearClusterState();
     await loadPage();
@@ -53,11 +54,12 @@
       This page shows a real cluster, with the same access as kubectl has with your kubeconfig. The credentials stay in
       the drydock process that you started.
     </p>
-  {:else if connection.cluster?.dockerLink}
+  {:else if isDockerCluster}
     <p>
-      The control plane and the kubelets run in this tab, so keep it open. The pods run on your Docker engine, through
-      <code translate="no">drydock up</code>. You can pause the cluster, step through its decisions, kill any component
-      and trace the cause of any change.
+      The control plane and the kubelets run on your computer, with or without this tab, until you run
+      <code translate="no">drydock down</code>. The pods run on your Docker engine. You can pause the cluster, step
+      through its decisions, kill any component and trace the cause of any change. To start over with an empty cluster,
+      run <code translate="no">drydock down --volumes</code>.
     </p>
   {:else}
     <p>
@@ -130,14 +132,16 @@
       >
         Add-ons
       </button>
-      <button
-        type="button"
-        class="btn danger"
-        disabled={!connection.cluster || connection.readOnly}
-        onclick={startOver}
-      >
-        Start over with an empty cluster
-      </button>
+      {#if !isDockerCluster}
+        <button
+          type="button"
+          class="btn danger"
+          disabled={!connection.cluster || connection.readOnly}
+          onclick={startOver}
+        >
+          Start over with an empty cluster
+        </button>
+      {/if}
     </footer>
   {/if}
 </Dialog>

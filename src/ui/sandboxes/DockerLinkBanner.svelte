@@ -1,67 +1,89 @@
-<!-- In the Docker cluster's sandbox: says why it has no connection to drydock up, and how to continue. -->
+<!-- In the Docker cluster's sandbox: says why the page is not attached to it and how to continue, or that a pause holds a write. -->
 <script lang="ts">
-  import type { DockerClusterLink } from '../../cluster/cluster.ts';
-  import Icon from '../common/Icon.svelte';
+  import { onMount } from 'svelte';
+  import { dockerLink } from '../../cluster/browser/docker-link.ts';
+  import { adminUser } from '../../cluster/config/plan.ts';
+  import { currentSandbox } from '../../cluster/storage/index.ts';
+  import { messageOf } from '../../lib/errors.ts';
+  import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
+  import { leaveFor } from './sandboxes.svelte.ts';
 
-  const { connection } = useFeatures();
-  let linkState = $state<DockerClusterLink['state']>();
+  const { connection, files, stepping } = useFeatures();
+  let linkState = $state(dockerLink.state);
+  let copyError = $state('');
+  let isCopying = $state(false);
 
-  $effect(() => {
-    const link = connection.cluster?.dockerLink;
-    const update = () => (linkState = link?.state);
-    update();
-    return link?.subscribe(update);
+  onMount(() => {
+    linkState = dockerLink.state;
+    return dockerLink.subscribe(() => (linkState = dockerLink.state));
   });
 
-  function claim() {
-    const question =
-      "Give the nodes to this browser's sandbox? The pods that run now are removed. " +
-      'Their volumes stay in Docker until you run drydock down --volumes.';
-    if (confirm(question)) connection.cluster?.dockerLink?.claim();
+  /** Its client, such as kubectl in a terminal, shows nothing meanwhile. */
+  const heldWrite = $derived(
+    stepping.conductor.waiting.find(({ event }) => event.gate === 'write' && event.detail.user === adminUser),
+  );
+
+  async function openCopy(): Promise<void> {
+    isCopying = true;
+    try {
+      await files.flush();
+      const { duplicateSandbox } = await import('../../cluster/storage/operations.ts');
+      await leaveFor({ files }, (await duplicateSandbox(currentSandbox.id)).id);
+    } catch (error) {
+      copyError = `The sandbox could not be copied: ${messageOf(error)}.`;
+      isCopying = false;
+    }
   }
 </script>
 
-{#if linkState && linkState !== 'connecting' && linkState !== 'connected'}
-  <div class="sized banner" role="status" aria-label="Docker cluster">
-    <Icon name="warning" />
-    <p>
-      {#if linkState === 'stopped'}
-        <strong>This cluster has no connection to its Docker nodes.</strong> Run <code translate="no">drydock up</code> to
-        continue.
-      {:else if linkState === 'superseded'}
-        <strong>This cluster's nodes and volumes were removed.</strong> <code translate="no">drydock up</code> now runs a
-        new cluster: open the link that it printed.
-      {:else if linkState === 'unauthorized'}
-        <strong>This browser is not authorized to use the Docker nodes.</strong> Each link works once. For a new one,
-        run
-        <code translate="no">drydock up</code> in another terminal.
-      {:else}
-        <strong>The cluster's objects are not in this browser.</strong> They are in another browser or at another port, or
-        were deleted. Continue there, or use the nodes here without them.
+{#snippet command(text: string)}<code translate="no">{text}</code>{/snippet}
+
+{#snippet message()}
+  {#if linkState === 'connecting'}
+    Connecting to the cluster…
+  {:else if linkState === 'stopped'}
+    <strong>The cluster is not running.</strong> Run {@render command('drydock up')} to continue.
+  {:else if linkState === 'superseded'}
+    <strong>This cluster was deleted.</strong> For the new one, open the link that {@render command('drydock up')} prints.
+    A copy of this sandbox has its files, and any objects that this browser still stores. {copyError}
+  {:else if linkState === 'unauthorized'}
+    <strong>This browser is not authorized.</strong> Each link works once. For a new one, run
+    {@render command('drydock up')} again.
+  {:else if linkState === 'unmoved'}
+    <strong>This cluster's objects are still in the browser that you used before.</strong> Open the link there, or
+    delete the cluster with {@render command('drydock down --volumes')}.
+  {:else if linkState === 'moving'}
+    Moving the cluster's objects from this browser to your computer…
+  {:else if linkState === 'move failed'}
+    <strong>The cluster's objects could not be moved to your computer:</strong>
+    {dockerLink.problem}. Nothing was changed. To delete the cluster instead, run
+    {@render command('drydock down --volumes')}.
+  {:else if heldWrite}
+    {const { kind, name } = $derived(heldWrite.event.subject ?? { kind: '', name: '' })}
+    <strong>The pause holds a request</strong> to change <span translate="no">{kind} {name}</span>. Its client waits
+    until you step or resume.
+  {/if}
+{/snippet}
+
+{#if linkState !== 'connected' || heldWrite}
+  {const isProgress = $derived(linkState === 'connecting' || linkState === 'moving')}
+  <Banner icon={isProgress ? 'info' : 'warning'} warns={!isProgress} wraps label="Docker cluster">
+    {@render message()}
+    {#snippet actions()}
+      {#if linkState === 'superseded'}
+        <button type="button" class="btn" disabled={isCopying} onclick={openCopy}>Open a copy</button>
+      {:else if linkState === 'move failed'}
+        <button type="button" class="btn" onclick={() => dockerLink.update({ state: 'moving' })}>Try again</button>
+      {:else if linkState === 'connected'}
+        <button type="button" class="btn" onclick={() => connection.cluster?.conductor.resume()}>Resume</button>
       {/if}
-    </p>
-    {#if linkState === 'elsewhere'}<button type="button" class="btn" onclick={claim}>Use the nodes here</button>{/if}
-  </div>
+    {/snippet}
+  </Banner>
 {/if}
 
 <style>
-  div {
-    background: var(--waiting-soft);
-  }
-
   code {
     white-space: nowrap;
-  }
-
-  @media (max-width: 520px) {
-    div {
-      flex-wrap: wrap;
-      justify-content: end;
-    }
-
-    div > p {
-      flex-basis: 80%;
-    }
   }
 </style>

@@ -98,7 +98,7 @@
       command history, lesson progress, exam results, other sandboxes, preferences and class membership.
     </p>
   </details>
-  {#if storage}<ExternalEtcd {storage} {operation} />{/if}
+  {#if storage && !connection.cluster?.dockerLink}<ExternalEtcd {storage} {operation} />{/if}
 </Dialog>
 
 <style>

@@ -29,7 +29,7 @@ export class NodeRestart {
 
   /** Returns a function that ends it. */
   follow(cluster: Cluster): () => void {
-    if (cluster.readOnly || cluster.real) return () => {};
+    if (cluster.readOnly || cluster.real || cluster.dockerLink) return () => {};
     // API timestamps are in whole seconds.
     const since = Math.floor(cluster.clock.now() / 1000) * 1000;
     const disposers: (() => void)[] = [];

@@ -95,15 +95,15 @@ export class World {
   /** The part of the page's cluster that storage uses. */
   asPageCluster(): WorkerCluster {
     const { cluster, run } = this.c;
-    const ask = async (url: string, init?: RequestInit) => {
-      const response = await cluster.host.outside.fetch(url, init);
+    const fetchEtcd: WorkerCluster['fetchEtcd'] = async (...request) => {
+      const response = await cluster.fetchEtcd(...request);
       return new Response(await response.arrayBuffer(), response);
     };
-    const used: Pick<WorkerCluster, 'config' | 'processes' | 'inspect' | 'ask'> = {
+    const used: Pick<WorkerCluster, 'config' | 'processes' | 'inspect' | 'fetchEtcd'> = {
       config: cluster.config,
       processes: () => cluster.processes(),
       inspect: (name) => cluster.inspect(name),
-      ask: (url, init) => run(ask(url, init)),
+      fetchEtcd: (...request) => run(fetchEtcd(...request)),
     };
     return { ...used, clock: cluster.clock } as WorkerCluster;
   }

@@ -51,8 +51,8 @@ test('a fork comes from a member that has its revision, and is refused if that i
       config: {},
       processes: () => Object.keys(members).map((name) => ({ name, role: 'etcd', state: 'running' })),
       inspect: async (name: string) => members[name],
-      ask: async (url: string) => {
-        const blob = btoa(backupFrom(new URL(url).hostname).slice(0, end));
+      fetchEtcd: async (member: string) => {
+        const blob = btoa(backupFrom(member).slice(0, end));
         return new Response(`${JSON.stringify({ result: { blob } })}\n`);
       },
     }) as unknown as WorkerCluster;

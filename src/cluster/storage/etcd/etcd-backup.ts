@@ -4,7 +4,7 @@
 import type { Disk } from '../../../env/disk.ts';
 import type { MemberInspection } from '../../../etcd/server/inspect.ts';
 import { linesOf } from '../../../lib/async/lines.ts';
-import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { Cluster } from '../../cluster.ts';
 import { type ClusterConfig, nodeOfProcess, processes, withoutExternalHosts } from '../../config/config.ts';
 import { filesBlob, installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
 import type { EtcdAccess } from './migrate-etcd.ts';
@@ -24,20 +24,26 @@ const memberNames = (config: ClusterConfig, nodes: NodeBlobs = {}): string[] =>
     return role === 'etcd' && isSetUp ? [name] : [];
   });
 
-const runningMembers = (cluster: WorkerCluster) =>
+const runningMembers = (cluster: Cluster) =>
   cluster.processes().flatMap(({ name, role, state }) => (role === 'etcd' && state === 'running' ? [name] : []));
 
-export function etcdAccessOf(cluster: WorkerCluster): EtcdAccess {
+async function fetchMember(cluster: Cluster, url: string, init?: RequestInit): Promise<Response> {
+  if (!cluster.fetchEtcd) throw new Error("this tab has no access to the cluster's etcd");
+  const { hostname, pathname } = new URL(url);
+  return cluster.fetchEtcd(hostname, pathname, init);
+}
+
+export function etcdAccessOf(cluster: Cluster): EtcdAccess {
   const endpoints = runningMembers(cluster).map((name) => `http://${name}:2379`);
   if (endpoints.length === 0) throw new Error('no etcd member is running');
-  return { endpoints, fetch: (url, init) => cluster.ask(url, init) };
+  return { endpoints, fetch: (url, init) => fetchMember(cluster, url, init) };
 }
 
 /**
  * A member that has applied `revision`. Within a cluster, all of those have the same history up to it. The voters tell
  * apart clusters that share an ID, as after --force-new-cluster.
  */
-async function memberWithRevision(cluster: WorkerCluster, revision: number): Promise<string> {
+async function memberWithRevision(cluster: Cluster, revision: number): Promise<string> {
   const inspect = async (name: string) => ({ ...((await cluster.inspect(name)) as Partial<MemberInspection>), name });
   const members = await Promise.all(runningMembers(cluster).map(inspect));
   const candidates = members.filter((member) => (member.revision ?? 0) >= revision);
@@ -49,11 +55,11 @@ async function memberWithRevision(cluster: WorkerCluster, revision: number): Pro
 }
 
 /** The state at `revision`, with its history unless etcd is external. Rejects if the snapshot is incomplete. */
-export async function backupAtRevision(cluster: WorkerCluster, revision: number): Promise<string> {
+export async function backupAtRevision(cluster: Cluster, revision: number): Promise<string> {
   if (cluster.config.etcd) return backupOfExternal(cluster, revision);
   const { backupAt } = await import('../../../etcd/server/backup.ts');
   const member = await memberWithRevision(cluster, revision);
-  const response = await cluster.ask(`http://${member}:2379/v3/maintenance/snapshot`, { method: 'POST' });
+  const response = await fetchMember(cluster, `http://${member}:2379/v3/maintenance/snapshot`, { method: 'POST' });
   if (!response.ok || !response.body) throw new Error(`${member} did not return a snapshot: ${response.status}`);
   let backup = '';
   for await (const line of linesOf(response.body)) {
@@ -63,8 +69,15 @@ export async function backupAtRevision(cluster: WorkerCluster, revision: number)
   return backupAt(backup, revision);
 }
 
+/** The present state of a cluster whose disks are not in this browser. */
+export async function backupOfPresent(cluster: Cluster): Promise<string> {
+  const inspections = await Promise.all(runningMembers(cluster).map((name) => cluster.inspect(name)));
+  const revisions = inspections.map((member) => (member as Partial<MemberInspection> | undefined)?.revision ?? 0);
+  return backupAtRevision(cluster, Math.max(1, ...revisions));
+}
+
 /** The objects in a running cluster's external etcd: the current ones, or those at `revision`. */
-export async function backupOfExternal(cluster: WorkerCluster, revision?: number): Promise<string> {
+export async function backupOfExternal(cluster: Cluster, revision?: number): Promise<string> {
   const { backupFrom } = await import('./migrate-etcd.ts');
   return backupFrom(etcdAccessOf(cluster), revision);
 }

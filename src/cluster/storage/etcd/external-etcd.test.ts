@@ -79,7 +79,8 @@ async function pageWith(etcd?: ClusterConfig['etcd']) {
     clock,
     faults: { kill: change('killed'), start: change('running') },
     processes: () => [...states.values()],
-    ask: (url: string, init?: RequestInit) => store.handler(new Request(url, init)),
+    fetchEtcd: (member: string, path: string, init?: RequestInit) =>
+      store.handler(new Request(`http://${member}:2379${path}`, init)),
     stop: vi.fn(),
   };
   const state = (name: string) => states.get(name)?.state;
@@ -90,12 +91,12 @@ const valuesIn = async ({ client }: Pick<StandaloneEtcd, 'client'>) =>
 
 test('migrates to an external etcd while no API server writes, and aborts if one starts', async () => {
   const { outside, cluster, state, storage } = await pageWith();
-  const { ask } = cluster;
-  cluster.ask = (url, init) => {
+  const { fetchEtcd } = cluster;
+  cluster.fetchEtcd = (...request) => {
     expect(state('kube-apiserver-1')).toBe('killed');
     cluster.faults.start('kube-apiserver-1');
-    cluster.ask = ask;
-    return ask(url, init);
+    cluster.fetchEtcd = fetchEtcd;
+    return fetchEtcd(...request);
   };
   await expect(storage.move(externalEndpoints)).rejects.toThrow('the API server was started during the migration');
   expect([settings()['drydock/etcd'], settings()['drydock/rewind'], state('kube-apiserver-1')]).toEqual([
@@ -123,7 +124,7 @@ test('an interrupted migration back leaves the objects in etcd, and Go on withou
   ]);
 
   browser.full = false;
-  cluster.ask = () => Promise.reject(new Error('the etcd is gone'));
+  cluster.fetchEtcd = () => Promise.reject(new Error('the etcd is gone'));
   await storage.forsake();
   expect(settings()['drydock/etcd']).toBeUndefined();
   const network = new LocalNetwork();

@@ -4,8 +4,7 @@ import { randomUuid } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import { localServer } from '../../browser/page-bridge.ts';
-import type { WorkerCluster } from '../../browser/worker-cluster.ts';
-import type { ConfirmExistingData } from '../../cluster.ts';
+import type { Cluster, ConfirmExistingData } from '../../cluster.ts';
 import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
 import { externalEtcdKey } from '../../sandbox/stored-config.ts';
 import { dataOf, diskOf, firstId, volumeSetKey } from '../names.ts';
@@ -15,7 +14,7 @@ import { foreignDataMessage, openTarget, sandboxOf } from './migrate-etcd.ts';
 
 /** The blob that holds the external etcd's objects until the built-in members are rebuilt. */
 const returning = 'returning';
-const backupDisk = ({ config: { name } }: WorkerCluster) => openIndexedDbDisk(`${dataOf(name)}etcd-backup`);
+const backupDisk = ({ config: { name } }: Cluster) => openIndexedDbDisk(`${dataOf(name)}etcd-backup`);
 
 /** The key that is set if the etcd with this ownership marker was abandoned with its objects. */
 const leftBehind = (marker: string) => `${externalEtcdKey}/left/${marker}`;
@@ -25,7 +24,7 @@ const leftBehind = (marker: string) => `${externalEtcdKey}/left/${marker}`;
  * already holds objects of another sandbox, or abandoned ones, `takeUp` decides whether to use those instead.
  */
 export async function moveEtcd(
-  cluster: WorkerCluster,
+  cluster: Cluster,
   endpoints?: readonly string[],
   takeUp: ConfirmExistingData = () => false,
 ): Promise<void> {
@@ -84,7 +83,7 @@ export async function moveEtcd(
   }
 }
 
-export async function abandonEtcd(cluster: WorkerCluster): Promise<void> {
+export async function abandonEtcd(cluster: Cluster): Promise<void> {
   const store = await backupDisk(cluster).get(returning);
   if (store) {
     const { faults } = cluster;
@@ -100,14 +99,14 @@ export async function abandonEtcd(cluster: WorkerCluster): Promise<void> {
 }
 
 /** Takes effect at the next page load. Undefined selects the built-in members. */
-function useEtcd({ config }: WorkerCluster, etcd: ExternalEtcd | undefined, marks = {}): Promise<void> {
+function useEtcd({ config }: Cluster, etcd: ExternalEtcd | undefined, marks = {}): Promise<void> {
   // The history refers to revisions that the other etcd does not have.
   const settings = { [externalEtcdKey]: etcd && JSON.stringify(etcd), 'drydock/rewind': undefined };
   return storeSettings(config.name, { ...settings, ...marks });
 }
 
 /** Processes that are running or starting. */
-function upProcesses(cluster: WorkerCluster, role: ProcessRole): string[] {
+function upProcesses(cluster: Cluster, role: ProcessRole): string[] {
   const isUp = (state: string) => state === 'running' || state === 'starting';
   return cluster.processes().flatMap((each) => (each.role === role && isUp(each.state) ? [each.name] : []));
 }
@@ -116,7 +115,7 @@ function upProcesses(cluster: WorkerCluster, role: ProcessRole): string[] {
  * Rebuilds the built-in members. Until then the external etcd is authoritative; if this is interrupted, the backup is
  * kept for `abandonEtcd`.
  */
-async function rebuildMembers(cluster: WorkerCluster, store: string): Promise<void> {
+async function rebuildMembers(cluster: Cluster, store: string): Promise<void> {
   const { createMemoryDisks } = await import('../../../env/simulated/memory-disk.ts');
   const { config } = cluster;
   await restoreMembers(store, config, createMemoryDisks().open);

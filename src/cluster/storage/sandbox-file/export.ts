@@ -5,15 +5,14 @@ import { timeoutSignal } from '../../../env/clock.ts';
 import { hasDatabase } from '../../../env/indexeddb-connection.ts';
 import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
 import { exportEntries } from '../../../files/archive.ts';
-import type { WorkerCluster } from '../../browser/worker-cluster.ts';
-import type { TransferOptions } from '../../cluster.ts';
+import type { Cluster, TransferOptions } from '../../cluster.ts';
 import { lessonsSetting, lessonsUsedIn } from '../../learner/sitting.ts';
 import type { ProcessDisks } from '../../sandbox/disk-index.ts';
-import type { Sandbox } from '../../sandbox/kinds.ts';
+import { dockerClusterOf, type Sandbox } from '../../sandbox/kinds.ts';
 import { packSandbox, type SandboxContent } from '../../sandbox/sandbox-file.ts';
 import { withEntries } from '../../sandbox/sandbox-files.ts';
 import { externalEtcdKey } from '../../sandbox/stored-config.ts';
-import { backupOfExternal } from '../etcd/etcd-backup.ts';
+import { backupOfExternal, backupOfPresent } from '../etcd/etcd-backup.ts';
 import { standInFiles, withSandboxFiles } from '../files/files.ts';
 import { unsavedEdits } from '../files/unsaved-edits.ts';
 import { listImportedLessons } from '../learner/imported-lessons.ts';
@@ -30,10 +29,10 @@ import { exportData } from './sandbox-data.ts';
 const flushTimeout = 10_000;
 
 /** A guest kernel keeps written data in its page cache for about two seconds. */
-async function flushNodes(cluster: WorkerCluster, { onWarning }: TransferOptions): Promise<void> {
+async function flushNodes(cluster: Cluster, { onWarning }: TransferOptions): Promise<void> {
   const clock = new ScaledClock();
   const { signal } = timeoutSignal(clock, flushTimeout);
-  const flush = async (node: string) => (await cluster.ask(`http://${node}:22/sync`, { method: 'POST', signal })).ok;
+  const flush = async (node: string) => (await cluster.fetchNode?.(node, '/sync', { method: 'POST', signal }))?.ok;
   await Promise.all(
     cluster.processes().map(async ({ name, state, runtime }) => {
       if (runtime === 'docker')
@@ -74,9 +73,10 @@ export async function withFiles({ id }: Sandbox, content: SandboxContent, { onWa
 
 export type ClusterState = Pick<SandboxContent, 'store'> & { processDisks: ProcessDisks };
 
-/** The disks of all processes. An external etcd has none here, so a backup of it replaces the built-in members'. */
+/** The disks of all processes. An external etcd and that of `drydock up` have none here, so a backup replaces them. */
 export async function readClusterState({ id, title }: Sandbox, settings: Settings): Promise<ClusterState> {
   const cluster = running.get(id)?.cluster;
+  if (cluster?.dockerLink) return { store: await backupOfPresent(cluster), processDisks: new Map() };
   if (cluster?.config.etcd) return { store: await backupOfExternal(cluster), processDisks: await readNodeDisks(id) };
   if (!cluster && settings[externalEtcdKey])
     throw new Error(`the objects of "${title}" are in an external etcd: open that sandbox first`);
@@ -95,6 +95,10 @@ export async function readLocked(sandbox: Sandbox, options: TransferOptions, rea
   const cluster = running.get(id)?.cluster;
   const { all, kept } = readSettings(id);
   if (cluster) await flushNodes(cluster, options);
+  else if (dockerClusterOf(sandbox))
+    options.onWarning?.(
+      'The objects that drydock up stores on your computer are left out. To include them, open this sandbox while that cluster runs.',
+    );
   options.signal?.throwIfAborted();
   // The objects are read before the volumes, so that every volume and snapshot that the objects refer to exists.
   const state = await readState(sandbox, all);

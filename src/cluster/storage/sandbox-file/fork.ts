@@ -3,7 +3,7 @@
 
 import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
 import { historyUntil } from '../../../trace/history.ts';
-import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { Cluster } from '../../cluster.ts';
 import { controlPlaneNodes } from '../../config/config.ts';
 import { packSandbox, type SandboxContent } from '../../sandbox/sandbox-file.ts';
 import { installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
@@ -12,7 +12,7 @@ import { requireSandbox } from '../sandboxes/list.ts';
 import { readSettings, withFiles } from './export.ts';
 import { nodeBlobsOf, readNodeDisks } from './process-disks.ts';
 
-export async function exportAt(cluster: WorkerCluster, moment: { revision: number; time: number }): Promise<Blob> {
+export async function exportAt(cluster: Cluster, moment: { revision: number; time: number }): Promise<Blob> {
   const { config } = cluster;
   const nodes = config.kubeadm && nodeBlobsOf(await readNodeDisks(config.name));
   const isSetUpByUser = (node: string) => parseInstalled(config, nodes?.[node]?.[installedBlob]) !== undefined;

@@ -141,7 +141,7 @@ test('a running sandbox with an external etcd is saved with the objects in that 
     config: { etcd: {} },
     clock: { now: () => 1 },
     processes: () => [{ name: 'etcd-1', role: 'etcd', state: 'running' }],
-    ask: async () => Response.json({ header: { revision: '2' }, kvs, count: '1' }),
+    fetchEtcd: async () => Response.json({ header: { revision: '2' }, kvs, count: '1' }),
   } as unknown as WorkerCluster;
   running.set(id, { cluster, halt() {} });
   const file = await exportSandbox(id).finally(() => running.delete(id));

@@ -3,11 +3,11 @@
 import { timeoutSignal } from '../../../env/clock.ts';
 import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
-import type { WorkerCluster } from '../../browser/worker-cluster.ts';
+import type { Cluster } from '../../cluster.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 
-/** By ID: the sandbox whose cluster this tab runs. `halt` ends it and keeps the lock. */
-export const running = new Map<string, { cluster: WorkerCluster; halt(): void }>();
+/** By ID: the sandbox whose cluster this tab runs, or is attached to with control. `halt` ends it and keeps the lock. */
+export const running = new Map<string, { cluster: Cluster; halt(): void }>();
 
 /** Real ms to wait for a tab that is closing, or that holds the lock only for maintenance. */
 const lockTimeout = 2000;

@@ -23,8 +23,10 @@ const removingSettings = (id: string, database: LearnerDatabase) =>
 export async function deleteSandbox(id: string): Promise<void> {
   const sandbox = requireSandbox(id);
   await withSandboxLock(sandbox, async () => {
-    const { pending = [] } = await navigator.locks.query();
-    if (pending.some(({ name }) => name === lockNameOf(id))) throw openElsewhereError(sandbox);
+    // This tab holds the lock. A follower waits for it, and the viewers of a Docker cluster share it.
+    const { held = [], pending = [] } = await navigator.locks.query();
+    if ([...held, ...pending].filter(({ name }) => name === lockNameOf(id)).length > 1)
+      throw openElsewhereError(sandbox);
     await collectPrograms([sandbox]).catch((cause) => {
       const advice = 'free some space first, for example by deleting files or another sandbox';
       throw new Error(`an assignment program in "${sandbox.title}" could not be kept: ${advice}`, { cause });

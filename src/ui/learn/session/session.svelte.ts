@@ -373,7 +373,7 @@ export class LessonSession {
   }
 
   #switchTo(sandbox: string, step?: string): void {
-    // The Docker cluster stops if its tab shows another sandbox. Browsers allow a new tab only just after a click.
+    // This tab stays attached to the Docker cluster. Browsers allow a new tab only just after a click.
     if (this.#page.connection.cluster?.dockerLink?.state === 'connected' && navigator.userActivation?.isActive) {
       window.open(sandboxUrl(sandbox, lessonHash(this.#id, step)), '_blank', 'noopener');
       this.close();

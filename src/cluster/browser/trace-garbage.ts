@@ -1,0 +1,12 @@
+// Collects the garbage that the page produces as it renders a cluster's trace.
+
+import { collectGarbageAfterWork } from '../../env/gc.ts';
+import type { TraceLog } from '../../trace/log.ts';
+
+/** Rendering this many trace events produces enough garbage to be worth a collection. */
+const eventsPerGc = 500;
+
+export function collectTraceGarbage(trace: TraceLog): void {
+  const noteWork = collectGarbageAfterWork(eventsPerGc);
+  trace.subscribe((events) => noteWork(events.length));
+}
