@@ -47,7 +47,7 @@ test('a broken file is named, but not quoted', async () => {
   await expect(findLogin('docker.io', user('{"auths": s3cret'))).rejects.toThrow(/config\.json is not valid JSON$/);
 });
 
-needsPosix('shell scripts').describe('a credential helper', () => {
+needsPosix('signals').describe('a credential helper', () => {
   const respond = (username: string) => `printf '{"Username": "${username}", "Secret": "%s %s"}' "$1" "$(cat)"`;
 
   test('of the registry comes before the default one, and both before the file', async () => {

@@ -29,9 +29,12 @@ export async function withPlaceholder(
   image: ImageConfig,
 ): Promise<ContainerConfig> {
   if (!isIdle(image)) return config;
+  // The engine ignores the image's arguments once its entrypoint is replaced.
+  const usesDefaults = config.command.length === 0 && config.args.length === 0;
   return {
     ...config,
     command: runsAgent(config.command, image) ? [placeholder, ...config.command.slice(1)] : config.command,
+    args: usesDefaults ? (image.Cmd ?? []) : config.args,
     mounts: [...config.mounts, { containerPath: placeholder, hostPath: await agentOnHost(host), readonly: true }],
   };
 }

@@ -20,7 +20,7 @@ export class EngineRelays {
   private readonly relays = new Set<Relay>();
 
   has(request: ServicePortRequest): boolean {
-    return this.relays.values().some((relay) => isSame(relay.request, request));
+    return [...this.relays].some((relay) => isSame(relay.request, request));
   }
 
   /** Closes the relays that go through another node or session, or are no longer requested. */

@@ -47,7 +47,7 @@ function rulesWithout(missing: string[]): NodeRules {
       }
     };
     const result = Promise.resolve(new Map([['exit', '0']]));
-    return { stdout: stdout.readable, stderr: ReadableStream.from([]), write, end: () => writer.close(), result };
+    return { stdout: stdout.readable, stderr: new Blob([]).stream(), write, end: () => writer.close(), result };
   };
   const node = { ...addresses, agent: { exec } };
   return new NodeRules({ docker: { log() {} }, node: async () => node } as unknown as DockerHost);
