@@ -66,7 +66,6 @@ export function testPod({ namespace, nodeName, image, probes }: PodOptions): Dra
       hostname: 'client',
       restartPolicy: 'Never',
       terminationGracePeriodSeconds: 1,
-      serviceAccountName: objectName,
       automountServiceAccountToken: false,
       dnsConfig: { options: [{ name: 'timeout', value: '2' }] },
       // Root could also write to a directory that the engine has created in place of the volume.

@@ -17,10 +17,26 @@ function containerError({ status }: Pod): string | undefined {
   return undefined;
 }
 
+export interface PodTimeouts {
+  /** For the kubelet to report any status. */
+  kubeletMs: number;
+  /** For the container to run after that. */
+  startMs: number;
+}
+
 /** Resolves with undefined once the test pod runs. */
-export async function waitForTestPod(api: TestApi, pod: Pod, timeoutMs: number): Promise<Cause | undefined> {
+export async function waitForTestPod(
+  api: TestApi,
+  pod: Pod,
+  { kubeletMs, startMs }: PodTimeouts,
+): Promise<Cause | undefined> {
   const { namespace = '' } = pod.metadata;
   const { nodeName = '' } = pod.spec;
+  const hasReacted = await api.within(kubeletMs, (signal) =>
+    api.watchFor(pods, { namespace }, signal, ({ status }) => status?.startTime ?? status?.reason),
+  );
+  if (!hasReacted) return { kind: 'kubelet-idle', nodeName };
+
   const fromStatus = (current: Pod): Cause | 'running' | undefined => {
     const { phase, reason, message } = current.status ?? {};
     if (phase === 'Failed' && reason) return { kind: 'pod-rejected', nodeName, message: message ?? reason };
@@ -30,7 +46,7 @@ export async function waitForTestPod(api: TestApi, pod: Pod, timeoutMs: number):
   };
   let lastWarning: string | undefined;
   const warnings = { namespace, fieldSelector: 'type=Warning,involvedObject.kind=Pod' };
-  const found = await api.within(timeoutMs, (signal) =>
+  const found = await api.within(startMs, (signal) =>
     Promise.race([
       api.watchFor(pods, { namespace }, signal, fromStatus),
       api.watchFor(events, warnings, signal, ({ reason = '', message = '', count = 1 }): Cause | undefined => {
@@ -42,7 +58,7 @@ export async function waitForTestPod(api: TestApi, pod: Pod, timeoutMs: number):
     ]),
   );
   if (found === 'running') return undefined;
-  return found ?? { kind: 'pod-timeout', nodeName, seconds: Math.round(timeoutMs / 1000), message: lastWarning };
+  return found ?? { kind: 'pod-timeout', nodeName, seconds: Math.round(startMs / 1000), message: lastWarning };
 }
 
 const coreDns = { namespace: 'kube-system', labelSelector: 'k8s-app=kube-dns' };

@@ -14,6 +14,8 @@ export type Cause =
   | { kind: 'request-timeout' }
   | { kind: 'pod-mutated' }
   | { kind: 'no-ready-node' }
+  | { kind: 'controllers-idle' }
+  | { kind: 'kubelet-idle'; nodeName: string }
   | { kind: 'pod-timeout'; nodeName: string; seconds: number; message?: string | undefined }
   | { kind: 'pod-rejected'; nodeName: string; message: string }
   | { kind: 'container-error'; nodeName: string; message: string }

@@ -62,6 +62,8 @@ const ambiguousFaults: [string, MockCluster, RegExp][] = [
   ['pod', { admit: async () => Response.json(denial, { status: 500 }) }, /refused.*failed calling webhook/],
   ['pod', { admit: () => new Promise(() => {}) }, /did not respond in time/],
   ['pod', { admit: (_, { spec }) => void spec?.containers?.push({ name: 'sidecar' }) }, /has changed the test pod/],
+  ['pod', { objects: { serviceaccounts: [] } }, /controllers do not react/],
+  ['pod', { podStatus: { startTime: undefined } }, /kubelet of node-2 does not react/],
   ['pod', { objects: { nodes: [mockNode('node-1', '', 'Unknown')] } }, /no node is Ready/],
   ['volume', { ...creating, ...withEvent('Pod', 'FailedMount', 'no disk', { count: 4 }) }, /be mounted: no disk/],
   ['volume', { objects: { persistentvolumeclaims: [] } }, /was not bound/],

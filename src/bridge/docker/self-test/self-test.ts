@@ -33,7 +33,7 @@ import {
   testService,
   volumeProbe,
 } from './objects.ts';
-import { isDnsDisabled, waitForCoreDns, waitForTestPod } from './pod-start.ts';
+import { isDnsDisabled, type PodTimeouts, waitForCoreDns, waitForTestPod } from './pod-start.ts';
 import { ProbeLog } from './probe-log.ts';
 import { checkPublishedPort, chooseNodePort } from './published-port.ts';
 import { type Cause, type Check, type CheckResult, checks, resultOf } from './results.ts';
@@ -55,9 +55,16 @@ export interface SelfTestOptions {
   signal: AbortSignal;
 }
 
-const timeouts = {
-  new: { requestMs: 60_000, startMs: 300_000, probeMs: 15_000 },
-  used: { requestMs: 3000, startMs: 10_000, probeMs: 4000 },
+interface Timeouts extends PodTimeouts {
+  /** For a request, and for a controller's reaction to it. */
+  requestMs: number;
+  /** For a probe of the running pod. */
+  probeMs: number;
+}
+
+const timeouts: Record<'new' | 'used', Timeouts> = {
+  new: { requestMs: 60_000, kubeletMs: 300_000, startMs: 300_000, probeMs: 15_000 },
+  used: { requestMs: 3000, kubeletMs: 10_000, startMs: 10_000, probeMs: 4000 },
 };
 const portResponseMs = 5000;
 /** An Event that keeps recurring is updated at least every 5 minutes. */
@@ -102,15 +109,13 @@ class SelfTest {
   readonly #causes = new Map<Check, Cause | undefined>();
   /** The check that keeps the remaining ones from running. */
   #blocker: Check = 'pod';
-  readonly #startMs: number;
-  #probeMs: number;
+  readonly #timeouts: Timeouts;
 
   constructor(options: SelfTestOptions) {
-    const { requestMs, startMs, probeMs } = options.isNew ? timeouts.new : timeouts.used;
+    const defaults = options.isNew ? timeouts.new : timeouts.used;
     this.#options = options;
-    this.#api = new TestApi(options.api, options.clock, requestMs, options.signal);
-    this.#startMs = options.startTimeoutMs ?? startMs;
-    this.#probeMs = probeMs;
+    this.#api = new TestApi(options.api, options.clock, defaults.requestMs, options.signal);
+    this.#timeouts = { ...defaults, startMs: options.startTimeoutMs ?? defaults.startMs };
   }
 
   causeFor(check: Check): Cause | undefined {
@@ -132,11 +137,15 @@ class SelfTest {
     if (!nodeName) return this.#block('pod', { kind: 'no-ready-node' });
 
     const { name: namespace, creationTimestamp = '' } = (await client.create(namespaces, testNamespace)).metadata;
-    const [service, claimCause] = await Promise.all([
+    const [service, claimCause, account] = await Promise.all([
       chooseNodePort(this.#api).then((nodePort) => client.create(services, testService(namespace, nodePort))),
       this.#bindClaim(namespace),
-      client.create(serviceAccounts, { metadata: { name: objectName, namespace } }),
+      // Pods are refused until it exists.
+      this.#api.within(this.#timeouts.requestMs, (signal) =>
+        this.#api.watchFor(serviceAccounts, { namespace }, signal, () => true),
+      ),
     ]);
+    if (!account) return this.#block('pod', { kind: 'controllers-idle' });
     if (claimCause) this.#causes.set('volume', claimCause);
     if (!hasImages(bundledImages)) this.#causes.set('dns', { kind: 'no-bundled-images' });
     else if (!isNew && (await isDnsDisabled(this.#api))) this.#causes.set('dns', { kind: 'dns-disabled' });
@@ -153,11 +162,11 @@ class SelfTest {
     const pod = await client.create(pods, draft);
     if (isMutated(draft, pod)) return this.#block('pod', { kind: 'pod-mutated' });
     const createdAt = monotonic(clock);
-    const podCause = await waitForTestPod(this.#api, pod, this.#startMs);
+    const podCause = await waitForTestPod(this.#api, pod, this.#timeouts);
     if (podCause) return this.#block(podCause.kind === 'mount-error' ? 'volume' : 'pod', podCause);
     this.#causes.set('pod', undefined);
     // What is slow to start a pod is also slow to load rules and to read a log.
-    this.#probeMs = Math.max(this.#probeMs, monotonic(clock) - createdAt);
+    this.#timeouts.probeMs = Math.max(this.#timeouts.probeMs, monotonic(clock) - createdAt);
     void this.#log.follow(api, namespace, clock, signal);
 
     await Promise.all([
@@ -166,12 +175,17 @@ class SelfTest {
     ]);
     this.#blocker = 'service';
     if (this.causeFor('service')) return;
-    const publishTimeoutMs = isNew ? this.#startMs : this.#probeMs;
+    const publishTimeoutMs = this.#otherContainerMs;
     const portCheck = { namespace, port, docker, publishTimeoutMs, responseTimeoutMs: portResponseMs };
     await Promise.all([
       this.#check('dns', () => this.#checkDns(dnsProbe)),
       this.#check('port', () => checkPublishedPort(this.#api, portCheck)),
     ]);
+  }
+
+  /** For CoreDNS and the port's forwarder, which in a used cluster have had as long to start as the test pod. */
+  get #otherContainerMs(): number {
+    return this.#options.isNew ? this.#timeouts.startMs : this.#timeouts.probeMs;
   }
 
   #block(check: Check, cause: Cause): void {
@@ -188,7 +202,7 @@ class SelfTest {
     const storageClass = (await api.client.list(storageClasses)).items.find(isUsableClass);
     if (!storageClass) return { kind: 'no-storage-class' };
     await api.client.create(persistentVolumeClaims, testClaim(namespace, storageClass.metadata.name));
-    const isBound = await api.within(this.#options.isNew ? this.#startMs : this.#probeMs, (signal) =>
+    const isBound = await api.within(this.#timeouts.requestMs, (signal) =>
       api.watchFor(
         persistentVolumeClaims,
         { namespace },
@@ -200,7 +214,7 @@ class SelfTest {
   }
 
   async #probe(probe: Probe, causeOf: (message: string) => Cause): Promise<Cause | undefined> {
-    if (await this.#api.within(this.#probeMs, () => this.#log.passed(probe))) return undefined;
+    if (await this.#api.within(this.#timeouts.probeMs, () => this.#log.passed(probe))) return undefined;
     const message = this.#log.lastError(probe);
     return message ? causeOf(message) : { kind: 'no-probe-result' };
   }
@@ -226,7 +240,7 @@ class SelfTest {
   }
 
   async #checkDns(probe: Probe): Promise<Cause | undefined> {
-    const notRunning = await waitForCoreDns(this.#api, this.#options.isNew ? this.#startMs : this.#probeMs);
+    const notRunning = await waitForCoreDns(this.#api, this.#otherContainerMs);
     return notRunning ?? this.#probe(probe, (message) => ({ kind: 'lookup-failed', message }));
   }
 }

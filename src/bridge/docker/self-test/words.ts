@@ -12,6 +12,7 @@ const titles: Record<Check, string> = {
 };
 
 const restartDocker = 'Restart Docker, and try again';
+const closePrograms = 'Close programs that keep the computer or its disk busy';
 const undo = 'If you have paused the cluster or injected faults, undo that';
 
 const withDetail = (text: string, detail: string | undefined) => (detail ? `${text}: ${detail}` : text);
@@ -23,11 +24,15 @@ function explain(cause: Cause): [cause: string, remedy?: string] {
     case 'request-failed':
       return [`the API server refused the test's objects: ${cause.message}`, restartDocker];
     case 'request-timeout':
-      return ['the API server did not respond in time', 'Close programs that keep the computer or its disk busy'];
+      return ['the API server did not respond in time', closePrograms];
     case 'pod-mutated':
       return ['an admission webhook or policy has changed the test pod', 'Start without the add-on that installs it'];
     case 'no-ready-node':
       return ['no node is Ready', restartDocker];
+    case 'controllers-idle':
+      return ['the controllers do not react to a new namespace', closePrograms];
+    case 'kubelet-idle':
+      return [`the kubelet of ${cause.nodeName} does not react to a new pod`, restartDocker];
     case 'pod-timeout':
       return [
         withDetail(`the test pod has not started on ${cause.nodeName} after ${cause.seconds} s`, cause.message),
@@ -107,6 +112,7 @@ function remedyIfUnverified({ kind }: Cause): string | undefined {
   const testAlone = `To test Docker alone, run "${commandLine('down')}" and "${commandLine('doctor')}"`;
   if (kind === 'request-failed' || kind === 'pod-mutated')
     return `Check your admission webhooks and policies. ${testAlone}`;
+  if (kind === 'controllers-idle' || kind === 'kubelet-idle') return `${undo}. ${testAlone}`;
   if (kind === 'request-timeout') return `${undo}, and check your admission webhooks. ${testAlone}`;
   return `The cluster may be busy, or a change or an injected fault in it may be the cause. ${testAlone}`;
 }

@@ -51,7 +51,8 @@ export function mockCluster(options: MockCluster): Pick<Cluster, 'fetch'> & { cr
     nodes: [mockNode('node-1', '172.18.0.2'), mockNode('node-2', '172.18.0.3')],
     storageclasses: [{ metadata: { name: 'standard' }, ...standard }],
     persistentvolumeclaims: [{ metadata: {}, status: { phase: 'Bound' } }],
-    pods: [{ metadata: {}, status: podStatus }],
+    serviceaccounts: [{ metadata: { name: 'default' } }],
+    pods: [{ metadata: {}, status: { startTime: mockTime, ...podStatus } }],
     coredns: [{ metadata: {}, status: { containerStatuses: [{ ready: true }] } }],
     ...options.objects,
   };
