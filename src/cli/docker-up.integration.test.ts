@@ -50,6 +50,8 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
   async function startNodes(...flags: string[]): Promise<string> {
     const { code, output } = await finished(user.up('--port=0', '--nodes=1', ...flags));
     expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('1 node is Ready') });
+    // The self-test is removed after that.
+    await expect.poll(async () => (await added()).join(), patiently).not.toMatch(/self-test|pvc-|service-port/);
     return output;
   }
 
