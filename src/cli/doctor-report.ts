@@ -57,7 +57,6 @@ const remoteAddress = /\b(ssh|tcp|https?|socks5h?):\/\/[^\s/"',]+/g;
 
 /** Removes users' names and credentials from paths and URLs, which error messages quote. */
 export function anonymize(text: string, home = homedir()): string {
-  const withoutHome =
-    home.length > 1 ? text.replaceAll(new RegExp(`${RegExp.escape(home)}(?![\\w-])`, 'g'), '/HOME') : text;
+  const withoutHome = home.length > 1 ? text.replaceAll(`${home}/`, '/HOME/') : text;
   return withoutHome.replace(homeOfAnyone, '/$1/USER').replace(remoteAddress, '$1://HOST');
 }

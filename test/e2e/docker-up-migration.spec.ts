@@ -114,7 +114,9 @@ test('its browser moves the objects, and the pod keeps running', async () => {
   await expect(page.getByRole('button', { name: /^Pod db\b/ }).first()).toBeVisible();
   await page.close();
 
-  expect({ objects: await objects(), authority: await authority() }).toEqual({ ...before, contents: undefined });
+  // The self-test's PersistentVolume is removed a moment later.
+  await expect.poll(objects).toBe(before.objects);
+  expect(await authority()).toEqual(before.authority);
   for (const folder of ['data', 'files', 'scratch']) await expect.poll(() => starts(folder)).toBe('1\n');
   expect(await kubectl('exec db -- cat /password/value')).toBe('hunter2');
   await expect.poll(() => kubectl('exec db -- nslookup kubernetes.default.svc.cluster.local')).toContain('10.96.0.1');

@@ -87,6 +87,7 @@ skipIf(missing).describe('the cluster of drydock up', { timeout: 300_000 }, () =
   test('is empty after down --volumes', async () => {
     await student.down('--volumes');
     expect(await student.up()).toContain('2 nodes are Ready');
-    expect(await student.ok('get pods,pvc,pv -o name')).toBe('');
+    // The self-test's PersistentVolume is removed a moment later.
+    await student.eventually('get pods,pvc,pv -o name', /^$/);
   });
 });

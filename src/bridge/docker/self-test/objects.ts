@@ -16,7 +16,7 @@ const tokenDirectory = '/token';
 const dataDirectory = '/data';
 
 /** The page hides namespaces that start with "kube-". The name is new each time, as the last one may be terminating. */
-export const testNamespace: Draft<Namespace> = { metadata: { generateName: 'kube-self-test-', labels } };
+export const testNamespace: Draft<Namespace> = { metadata: { generateName: 'kube-self-test-', labels }, spec: {} };
 
 /** Whether it binds at once to a Docker volume, which is removed with the claim. */
 export const isUsableClass = (storageClass: StorageClass): boolean =>

@@ -69,7 +69,7 @@ export function mockCluster(options: MockCluster): Pick<Cluster, 'fetch'> & { cr
     if (resource === 'services') Object.assign(object.spec, { clusterIP: '10.96.0.5' });
     return Response.json({
       ...object,
-      metadata: { name: mockNamespace, creationTimestamp: mockTime, ...object.metadata },
+      metadata: { ...object.metadata, name: object.metadata.name ?? mockNamespace, creationTimestamp: mockTime },
     });
   }
 
