@@ -28,6 +28,8 @@ import { HttpServerLink } from '../../../src/lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../../src/lib/http/socket-link.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { EthernetSwitch } from '../../../src/network/switch.ts';
+import { patiently } from './kubectl.ts';
+import { runNode } from './serve-process.ts';
 
 const places = ['beside its server', 'behind an agent'] as const;
 
@@ -111,6 +113,14 @@ for (const place of places)
       });
       expect(JSON.parse(output)).toEqual({ path: '/api', from: 'Bearer pod' });
       expect(commands.some((command) => command.includes('/containers/create'))).toBe(true);
+    });
+
+    test("serves the kubelet's port to pods, with a certificate from the page's CA", async () => {
+      const [{ pid = 0 } = {}] = await machine.runtime.listContainers();
+      const program = `require('https').get('https://${node.ip}:10250/metrics', { ca: process.env.CA },
+        ({ statusCode }) => process.exit(console.log(statusCode))).on('error', ({ code }) => console.log(code))`;
+      const env = { CA: plan.pki?.authority.certificate };
+      await expect.poll(() => runNode(['--target', String(pid), '--net'], program, env).output, patiently).toBe('401');
     });
 
     test('refuses access to the host', async () => {
