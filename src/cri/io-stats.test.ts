@@ -11,7 +11,8 @@ const netDev = `Inter-|   Receive                                               
 const layouts = {
   v2: {
     '/proc/7/cgroup': '0::/../../drydock.slice/a.scope\n',
-    '/host/sys/fs/cgroup/drydock.slice/a.scope/io.stat': '7:0 \n8:0 rbytes=4096 wbytes=8192 rios=1 wios=2 dbytes=0 dios=0\n',
+    '/host/sys/fs/cgroup/drydock.slice/a.scope/io.stat':
+      '7:0 \n8:0 rbytes=4096 wbytes=8192 rios=1 wios=2 dbytes=0 dios=0\n',
   },
   v1: {
     '/proc/7/cgroup': '7:blkio:/drydock.slice/a.scope\n0::/\n',
@@ -22,7 +23,9 @@ const layouts = {
 };
 
 test.each(Object.entries(layouts))('reads cgroup %s, and nothing of a process that has exited', async (_, cgroups) => {
-  const files = new Map(Object.entries({ '/proc/diskstats': '   8       0 sda 1 2 3\n', '/proc/7/net/dev': netDev, ...cgroups }));
+  const files = new Map(
+    Object.entries({ '/proc/diskstats': '   8       0 sda 1 2 3\n', '/proc/7/net/dev': netDev, ...cgroups }),
+  );
   const read = async (paths: string[]) =>
     paths.map((path) => (files.has(path) ? new TextEncoder().encode(files.get(path)) : undefined));
   const containers = [

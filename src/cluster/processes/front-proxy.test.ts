@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import type { ServiceTls } from '../../apiserver/config.ts';
 import { secured } from '../../apiserver/streams/dial.ts';
 import { secureConnection } from '../../bridge/outbound/tls-client.ts';
 import { type KeyPairPem, openAuthority, selfSigned } from '../../controllers/certificates/authority.ts';
 import { socketPair } from '../../cri/hollow/hosted/socket.ts';
-import type { ServiceTls } from '../../apiserver/config.ts';
 import { realClock as clock } from '../../env/scaled-clock.ts';
 import { acceptTls } from '../../lib/tls/index.ts';
 import { frontProxyOf } from './front-proxy.ts';
@@ -29,12 +29,17 @@ const clients = [
   ['Node', secureConnection],
 ] as const;
 
-test.each(clients)('in %s, the server is verified unless that is skipped, and accepts the front proxy', async (_, secure) => {
-  await expect(connect(secure, { insecure: true, keyPair })).resolves.toHaveProperty('peer');
-  await expect(connect(secure, { keyPair })).rejects.toThrow('certificate signed by unknown authority');
-});
+test.each(clients)(
+  'in %s, the server is verified unless that is skipped, and accepts the front proxy',
+  async (_, secure) => {
+    await expect(connect(secure, { insecure: true, keyPair })).resolves.toHaveProperty('peer');
+    await expect(connect(secure, { keyPair })).rejects.toThrow('certificate signed by unknown authority');
+  },
+);
 
 test("a certificate from the cluster's CA does not pass for the front proxy's", async () => {
   const ordinary = keyPairOf(await authority.issueClient('front-proxy-client', []));
-  await expect(connect(undefined, { insecure: true, keyPair: ordinary })).rejects.toMatchObject({ reason: 'untrusted' });
+  await expect(connect(undefined, { insecure: true, keyPair: ordinary })).rejects.toMatchObject({
+    reason: 'untrusted',
+  });
 });

@@ -56,8 +56,8 @@ function servicePortsOf(service: Service, all: readonly Service[], nodeIp: strin
     const isOnLocalhost = serviceOnLocalhost(all, port) === service;
     const ip = loadBalancerIp ?? (isOnLocalhost ? clusterIP : undefined);
     const registry = isOnLocalhost && protocol === 'TCP' && { isRegistry: true };
-    const request = { protocol, port, ...registry, ...(isPreemptible(service) && { isPreemptible: true }) };
-    if (ip) found.push({ ...common, title: `port ${port}`, request: { ...request, ip } });
+    const flags = { ...registry, ...(isPreemptible(service) && { isPreemptible: true }) };
+    if (ip) found.push({ ...common, title: `port ${port}`, request: { protocol, ip, port, ...flags } });
     if (nodePort)
       found.push({ ...common, title: `node port ${nodePort}`, request: { protocol, ip: nodeIp, port: nodePort } });
     return found;
