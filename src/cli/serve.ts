@@ -17,6 +17,7 @@ import type { Call } from './commands.ts';
 import { quotePath } from './quote.ts';
 import { exitCodeFor, runCommand } from './serve-command.ts';
 import { readServeOptions } from './serve-flags.ts';
+import { tuneGcForStreams } from './tune-gc.ts';
 
 const print = (line: string) => void process.stdout.write(`${line}\n`);
 const printError = (line: string) => void process.stderr.write(`${line}\n`);
@@ -58,6 +59,7 @@ export async function serve({ flags, args: command }: Call): Promise<void> {
       await reported;
     }
     if (manifests.length > 0 && !interrupt.aborted) await preload(cluster, manifests);
+    if (docker) tuneGcForStreams();
     if (!hasCommand) {
       if (!interrupt.aborted) temporaryFile = printAccess(cluster, options);
       await interrupted;

@@ -15,6 +15,7 @@ import { messageOf } from '../lib/errors.ts';
 import { bundledImagesOf } from './docker-flags.ts';
 import { listenError } from './flags.ts';
 import { courseOverlay } from './page.ts';
+import { tuneGcForStreams } from './tune-gc.ts';
 import { describeEnding, describeObstacle, type Ending, withRemedy } from './up-messages.ts';
 
 /** How many ports after the preferred one the page may use. */
@@ -61,6 +62,7 @@ async function runCluster(files: UpFiles, launch: Launch, signal: AbortSignal): 
     const bundledImages = { ...bundledImagesOf(directory, site.offline), overlay };
     await run.startCluster({ ...settings.docker, command: commandLine('up'), bundledImages }, signal);
     await run.waitUntilReady(signal, (obstacle) => console.log(describeObstacle(obstacle)));
+    tuneGcForStreams();
     await once(signal, 'abort');
   } catch (error) {
     if (!signal.aborted) throw error;

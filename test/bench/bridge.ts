@@ -1,10 +1,10 @@
-// npm run bench -- bridge: Docker nodes against plain Docker (a cluster's start, a pod's start, and requests through a
-// Service), TCP between pods on one and two hosts, and the bridge against a direct connection (kubectl, and a watch at
-// 500 events/s). Printed, never asserted.
+// npm run bench -- bridge: Docker nodes against plain Docker (a cluster's start, its memory and streams, a pod's start,
+// and requests through a Service), TCP between pods on one and two hosts, and the bridge against a direct connection
+// (kubectl, and a watch at 500 events/s). Printed, never asserted.
 //
-// `-- start pods service tcp kubectl watch` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the watch and the
-// rounds. Except in `start`, this process runs all servers and acts as the page, so browser overhead is excluded. Docker
-// rows are skipped without the test engines.
+// `-- start streams pods service tcp kubectl watch` selects sections. DRYDOCK_BENCH_SCALE=0.1 scales the watch and the
+// rounds. `start` and `streams` run `drydock up`, and so need `npm run build`. Otherwise this process runs all servers
+// and acts as the page, so browser overhead is excluded. Docker rows are skipped without the test engines.
 
 import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -26,7 +26,17 @@ import { ScaledClock } from '../../src/env/scaled-clock.ts';
 import { linesOf } from '../../src/lib/async/lines.ts';
 import { HttpServerLink } from '../../src/lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../src/lib/http/socket-link.ts';
-import { benchPort, clusterStarts, compareTimes, requestRates, timeOf, timeOfDockerRun } from './docker-cluster.ts';
+import {
+  benchPort,
+  clusterStarts,
+  compareTimes,
+  idleMemory,
+  requestRates,
+  timeOf,
+  timeOfDockerRun,
+  withUp,
+} from './docker-cluster.ts';
+import { streams } from './docker-streams.ts';
 import { percentile } from './parallel.ts';
 
 const chosen = process.argv.slice(2);
@@ -112,6 +122,8 @@ async function onOneEngine(): Promise<void> {
   const engine = await startTestEngine();
   try {
     if (wanted('start')) await clusterStarts(engine, folder);
+    if (wanted('streams'))
+      await withUp(engine, folder, (up) => idleMemory(up).then(() => streams(up, found.path ?? '')));
     if (!wanted('pods') && !wanted('service')) return;
     const docker = ['--nodes=2', `--docker=${engine.socketPath}`, `--docker-log=${join(folder, 'docker.log')}`];
     const flags = ['--secure-port=0', '--offline', `--kubeconfig-out=${kubeconfigs.direct}`, ...docker];
@@ -220,7 +232,7 @@ async function openBridge(cluster: Headless, clock: ScaledClock) {
 async function main(): Promise<void> {
   if (found.missing !== undefined) throw new Error(found.missing);
   console.log(`load ${loadavg()[0]?.toFixed(1)}${noEngine ? `; no Docker: ${noEngine}` : ''}`);
-  if (!noEngine && ['start', 'pods', 'service'].some(wanted)) await onOneEngine();
+  if (!noEngine && ['start', 'streams', 'pods', 'service'].some(wanted)) await onOneEngine();
   const engines = noEngine || !wanted('tcp') ? [] : [await startTestEngine(), await startTestEngine()];
   const docker = engines.map(({ socketPath }) => `--docker=${socketPath}`);
   const log = docker.length > 0 ? [`--docker-log=${join(folder, 'docker.log')}`] : [];

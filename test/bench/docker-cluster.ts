@@ -2,16 +2,20 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { UpFiles } from '../../src/bridge/up/state.ts';
 import type { TestEngine } from '../../src/cri/docker/testing/engine.ts';
-import { openBareBrowser } from './bare-browser.ts';
 import { median } from './median.ts';
 
 const run = promisify(execFile);
-const rounds = Math.ceil(3 * Number(process.env['DRYDOCK_BENCH_SCALE'] ?? 1));
+const drydock = 'scripts/drydock.mjs';
+/** Long enough for the garbage of the start to be collected. */
+const settleMs = 20_000;
+export const rounds = Math.ceil(3 * Number(process.env['DRYDOCK_BENCH_SCALE'] ?? 1));
 const loadSeconds = 2;
 const connections = 16;
 export const benchPort = 8080;
@@ -45,16 +49,14 @@ export function compareTimes(title: string, times: number[], dockerRuns: number[
   console.log(`${title} ${own.toFixed(0)} ms; docker run ${plain.toFixed(0)} ms: ${ratio}`);
 }
 
-/** Resolves with the ms until a line matches `ready`. `onLine` sees the lines before it. Stops the command afterwards. */
-async function timeToLine(args: string[], env: NodeJS.ProcessEnv, ready: RegExp, onLine?: (line: string) => unknown) {
+/** Resolves with the ms until a line matches `ready`.  Stops the command afterwards. */
+async function timeToLine(args: string[], env: NodeJS.ProcessEnv, ready: RegExp) {
   const from = performance.now();
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
   try {
-    for await (const line of createInterface({ input: child.stdout })) {
+    for await (const line of createInterface({ input: child.stdout }))
       if (ready.test(line)) return performance.now() - from;
-      await onLine?.(line);
-    }
     throw new Error(`drydock ${args[1]} ended before its nodes were Ready`);
   } finally {
     child.kill('SIGINT');
@@ -62,35 +64,72 @@ async function timeToLine(args: string[], env: NodeJS.ProcessEnv, ready: RegExp,
   }
 }
 
-/** From the command to two Ready nodes. Each round creates a new cluster, and `up` has a new browser profile. */
-export async function clusterStarts(engine: TestEngine, folder: string): Promise<void> {
-  const drydock = 'scripts/drydock.mjs';
+/** A process's resident memory in MiB. */
+export function memoryOf(pid: number): { now: number; peak: number } {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const field = (name: string) => Math.round(Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)?.[1]) / 1024);
+  return { now: field('VmRSS'), peak: field('VmHWM') };
+}
+
+function newHome(engine: TestEngine, folder: string) {
+  const home = mkdtempSync(join(folder, 'home-'));
+  return {
+    home,
+    env: { ...process.env, HOME: home, XDG_STATE_HOME: home, DOCKER_HOST: `unix://${engine.socketPath}` },
+  };
+}
+
+export interface UpCluster {
+  home: string;
+  /** For kubectl and docker. */
+  env: NodeJS.ProcessEnv;
+  /** The background process. */
+  pid: number;
+  /** How long `up` took to return, in ms. */
+  startTime: number;
+}
+
+/** Creates a cluster with `drydock up`, which needs a built page, and removes it afterwards. */
+export async function withUp<T>(
+  engine: TestEngine,
+  folder: string,
+  use: (cluster: UpCluster) => Promise<T>,
+): Promise<T> {
+  const { home, env } = newHome(engine, folder);
   // The first run builds the bundle.
   await run(process.execPath, [drydock, '--version']);
-  const home = mkdtempSync(join(folder, 'home-'));
-  const env = { ...process.env, HOME: home, XDG_STATE_HOME: home, DOCKER_HOST: `unix://${engine.socketPath}` };
-  const serve = () => timeToLine([drydock, 'serve', '--nodes=2', '--offline', '--secure-port=0'], env, /^kubectl /);
-  async function up(): Promise<number> {
-    const browser = await openBareBrowser();
-    const openLink = (line: string) => line.includes('#bridge=') && browser.goto(line.trim());
-    try {
-      return await timeToLine([drydock, 'up', '--offline', '--no-open', '--port=0'], env, /nodes are Ready/, openLink);
-    } finally {
-      await browser.close();
-      await run(process.execPath, [drydock, 'down', '--volumes'], { env });
-    }
+  try {
+    const startTime = await timeOf(() =>
+      run(process.execPath, [drydock, 'up', '--offline', '--no-open', '--port=0'], { env }),
+    );
+    const files = new UpFiles(join(home, 'drydock'));
+    const { pid } = files.readRunning()!;
+    return await use({ home, env: { ...env, KUBECONFIG: files.kubeconfig }, pid, startTime });
+  } finally {
+    await run(process.execPath, [drydock, 'down', '--volumes'], { env });
   }
-  const isBuilt = existsSync('dist/index.html');
-  for (const [name, start] of Object.entries({ 'serve --nodes': serve, ...(isBuilt && { up }) })) {
+}
+
+export async function idleMemory({ pid }: UpCluster): Promise<void> {
+  await sleep(settleMs);
+  const { now, peak } = memoryOf(pid);
+  console.log(`memory   up without a browser: ${now} MiB idle (aim: at most 200), after a peak of ${peak} MiB`);
+}
+
+/** From the command to two Ready nodes. Each round creates a new cluster. */
+export async function clusterStarts(engine: TestEngine, folder: string): Promise<void> {
+  const { env } = newHome(engine, folder);
+  const up = () => withUp(engine, folder, async ({ startTime }) => startTime);
+  const serve = () => timeToLine([drydock, 'serve', '--nodes=2', '--offline', '--secure-port=0'], env, /^kubectl /);
+  for (const [name, start] of Object.entries({ up, 'serve --nodes': serve })) {
     const times: number[] = [];
     const dockerRuns: number[] = [];
     for (let i = 0; i < rounds; i++) {
       dockerRuns.push(await timeOfDockerRun(engine));
       times.push(await start());
     }
-    compareTimes(`start    ${name} to Ready nodes`, times, dockerRuns, 3);
+    compareTimes(`start    ${name} to Ready nodes`, times, dockerRuns, 10);
   }
-  if (!isBuilt) console.log('start    up is skipped: npm run build');
 }
 
 // The server and the client do as little as they can, so that the network's cost shows. They are not in the image, and

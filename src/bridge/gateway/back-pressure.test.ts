@@ -131,8 +131,8 @@ async function webSocketExec(): Promise<Client & { webSocket: WebSocket }> {
 function spdyStreams(client: SpdyClient, socket: Duplex, input: number, output: number, error: number): Client {
   return {
     async send(bytes) {
-      for (const frame of dataFrames(input, bytes))
-        if (!client.socket.write(frame) && !client.socket.destroyed) await drained(client.socket);
+      const hasRoom = client.socket.write(Buffer.concat(dataFrames(input, bytes)));
+      if (!hasRoom && !client.socket.destroyed) await drained(client.socket);
     },
     endInput: () => client.send(input, '', fin),
     received: () => client.stream(output).text.length,

@@ -82,7 +82,7 @@ export class SpdyClient {
   }
 
   send(id: number, text: string, flags = 0): void {
-    for (const frame of dataFrames(id, Buffer.from(text, 'latin1'), flags)) this.socket.write(frame);
+    this.socket.write(Buffer.concat(dataFrames(id, Buffer.from(text, 'latin1'), flags)));
   }
 
   stream(id: number): ClientStream {

@@ -40,17 +40,20 @@ export interface SpdyStream {
   end(): void;
 }
 
+/** Writes the pieces with nothing in between. Resolves when more may be written. */
+type Send = (...pieces: Uint8Array[]) => Promise<void>;
+
 class ServedStream implements SpdyStream {
   readonly id: number;
   readonly headers: SpdyHeaders;
   readonly #inbound = new ByteQueue();
   readonly #gone = new AbortController();
-  readonly #send: (bytes: Uint8Array) => Promise<void>;
+  readonly #send: Send;
   readonly #onEnded: () => void;
   #remoteOpen = true;
   #localOpen = true;
 
-  constructor(id: number, headers: SpdyHeaders, send: (bytes: Uint8Array) => Promise<void>, onEnded: () => void) {
+  constructor(id: number, headers: SpdyHeaders, send: Send, onEnded: () => void) {
     this.id = id;
     this.headers = headers;
     this.#send = send;
@@ -67,13 +70,13 @@ class ServedStream implements SpdyStream {
 
   async write(bytes: Uint8Array): Promise<void> {
     if (!this.#localOpen || bytes.length === 0) return;
-    for (const frame of dataFrames(this.id, bytes)) await this.#send(frame);
+    await this.#send(...dataFrames(this.id, bytes));
   }
 
   end(): void {
     if (!this.#localOpen) return;
     this.#localOpen = false;
-    for (const frame of dataFrames(this.id, nothing, fin)) void this.#send(frame);
+    void this.#send(...dataFrames(this.id, nothing, fin));
     if (!this.#remoteOpen) this.#onEnded();
   }
 
@@ -167,9 +170,9 @@ export class SpdyConnection {
     this.#gone.abort();
   }
 
-  readonly #send = async (bytes: Uint8Array): Promise<void> => {
+  readonly #send: Send = async (...pieces) => {
     if (this.#gone.signal.aborted) return;
-    corkForTurn(this.#socket).write(bytes);
+    for (const piece of pieces) corkForTurn(this.#socket).write(piece);
     if (this.#socket.writableLength < maxBatchBytes) return;
     this.#drained ??= once(this.#socket, 'drain', { signal: this.#gone.signal }).then(
       () => {

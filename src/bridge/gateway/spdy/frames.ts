@@ -43,27 +43,28 @@ export interface DataFrame {
 }
 
 /** `first` is the first 32-bit word. The second holds 8 bits of flags and 24 bits of length. */
-function frame(first: number, flags: number, payload: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(headerBytes + payload.length);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, first);
-  view.setUint32(4, flags * 2 ** 24 + payload.length);
-  bytes.set(payload, headerBytes);
+function header(first: number, flags: number, length: number): Buffer {
+  const bytes = Buffer.allocUnsafe(headerBytes);
+  bytes.writeUInt32BE(first);
+  bytes.writeUInt32BE(flags * 2 ** 24 + length, 4);
   return bytes;
 }
 
 /** Builds a control frame from byte arrays and 32-bit integers. */
 export function controlFrame(type: number, flags: number, ...parts: (number | Uint8Array)[]): Uint8Array {
   const payload = Buffer.concat(parts.map((part) => (typeof part === 'number' ? uint32(part) : part)));
-  return frame((controlBit + version) * 2 ** 16 + type, flags, payload);
+  return Buffer.concat([header((controlBit + version) * 2 ** 16 + type, flags, payload.length), payload]);
 }
 
-/** Splits a payload into frames of at most the maximum size. An empty payload gives one empty frame. */
-export function* dataFrames(id: number, payload: Uint8Array, flags = 0): Generator<Uint8Array> {
+/** Frames a payload without copying it: a header before each part of at most the maximum size, or one if it is empty. */
+export function dataFrames(id: number, payload: Uint8Array, flags = 0): Uint8Array[] {
+  const pieces: Uint8Array[] = [];
   for (let at = 0; at < payload.length || at === 0; at += maxPayloadBytes) {
-    const last = at + maxPayloadBytes >= payload.length;
-    yield frame(id, last ? flags : 0, payload.subarray(at, at + maxPayloadBytes));
+    const part = payload.subarray(at, at + maxPayloadBytes);
+    const isLast = at + part.length === payload.length;
+    pieces.push(header(id, isLast ? flags : 0, part.length), part);
   }
+  return pieces;
 }
 
 /** Splits a byte stream into frames. */

@@ -46,15 +46,13 @@ describe('frames', () => {
     expect(Buffer.from(controlFrame(types.rstStream, 0, 3, 5)).toString('hex')).toBe(
       '80030003000000080000000300000005',
     );
-    expect([...dataFrames(1, Buffer.from('x'), fin)].map((frame) => Buffer.from(frame).toString('hex'))).toEqual([
-      '000000010100000178',
-    ]);
+    expect(Buffer.concat(dataFrames(1, Buffer.from('x'), fin)).toString('hex')).toBe('000000010100000178');
   });
 
   test('are split at the maximum size, with FIN only on the last', () => {
-    const frames = [...dataFrames(1, new Uint8Array(0xffffff + 1), fin)];
-    expect(frames.map(({ length }) => length)).toEqual([8 + 0xffffff, 9]);
-    expect(frames.map((frame) => frame[4])).toEqual([0, fin]);
+    const frames = [...new FrameReader().push(Buffer.concat(dataFrames(1, new Uint8Array(0xffffff + 1), fin)))];
+    expect(frames.map(({ payload }) => payload.length)).toEqual([0xffffff, 1]);
+    expect(frames.map(({ flags }) => flags)).toEqual([0, fin]);
   });
 
   test('of another version of SPDY are refused', () => {
