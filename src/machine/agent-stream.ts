@@ -2,6 +2,7 @@
 // Invariants: `result` settles exactly once, after which stdout and stderr yield only queued data; the guest gets
 // credit only for consumed bytes, so an unread stream blocks only its own process.
 
+import { concat } from '../lib/encoding/bytes.ts';
 import { decodeList, decodeUint32, encodeList, encodeUint32, frameTypes, streamWindow } from './frames.ts';
 
 /** An error reported by the agent. */
@@ -34,6 +35,7 @@ export const errno = {
 } as const;
 
 const maxDataFrameBytes = 32768;
+const bulkWindow = 1024 * 1024;
 
 export type Fields = ReadonlyMap<string, string>;
 
@@ -46,6 +48,8 @@ function fields(items: string[]): Fields {
 /** A byte queue between the link and a ReadableStream, which reports how many bytes were consumed. */
 class ReceiveQueue {
   readonly readable: ReadableStream<Uint8Array<ArrayBuffer>>;
+  /** Whether a read returns all queued bytes, instead of one frame's. */
+  joinsChunks = false;
   private queue: Uint8Array<ArrayBuffer>[] = [];
   private controller!: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>>;
   private waiting: (() => void) | undefined;
@@ -66,7 +70,7 @@ class ReceiveQueue {
               this.waiting = resolve;
             });
           this.waiting = undefined;
-          const chunk = this.queue.shift();
+          const chunk = this.joinsChunks && this.queue.length > 1 ? concat(this.queue.splice(0)) : this.queue.shift();
           if (chunk) {
             this.controller.enqueue(chunk);
             this.onConsumed(chunk.length);
@@ -166,6 +170,14 @@ export class AgentStream {
       at += part.length;
       this.link.send(this.id, frameTypes.data, part);
     }
+  }
+
+  /** Trades memory on both sides for throughput: larger windows, and output that is not split at frames. */
+  tuneForBulk(): void {
+    const extra = bulkWindow - streamWindow;
+    this.window += extra;
+    this.link.send(this.id, frameTypes.credit, encodeUint32(extra));
+    this.out.joinsChunks = true;
   }
 
   /** Sends EOF. */

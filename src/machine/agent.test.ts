@@ -82,6 +82,18 @@ describe('Agent', () => {
     expect(sent()).toBe(300 * 1024);
   });
 
+  test('on a byte stream, only the window limits a bulk stream', async () => {
+    const reader = new FrameReader((frame) => received.push(frame));
+    agent = new Agent({ send: (bytes) => reader.push(bytes), busy() {}, isByteStream: true });
+    const stream = agent.open(['tcp']);
+    stream.tuneForBulk();
+    void stream.write(new Uint8Array(2 ** 21));
+    await tick();
+    const payloadsOf = (wanted: number) => received.filter(({ type }) => type === wanted).map(({ payload }) => payload);
+    expect(Buffer.concat(payloadsOf(frameTypes.data)).length).toBe(2 ** 20);
+    expect(payloadsOf(frameTypes.credit).map(decodeUint32)).toEqual([768 * 1024]);
+  });
+
   test('run collects both outputs and the exit code', async () => {
     const run = agent.run({ command: ['sh', '-c', 'x'], env: ['A=1'], timeout: 5 });
     expect(decodeList(received[0]?.payload ?? new Uint8Array())).toEqual([

@@ -251,7 +251,7 @@ describe('one of several forwarded connections', () => {
     expect(other.input.written).toBe(size);
   });
 
-  test('is closed by a reset that follows its half-close, as when a download is interrupted', async () => {
+  test('is closed by a reset that follows its half-close', async () => {
     const peer = nextPeer(Number.POSITIVE_INFINITY);
     const socket = await openSpdy('portforward', 'portforward.k8s.io');
     const connection = await forward(new SpdyClient(socket), socket);

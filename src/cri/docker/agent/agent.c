@@ -22,6 +22,10 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
+// A stream's largest window (bulkWindow in src/machine/agent-stream.ts), so that one stream never congests the link.
+#define PIPE_BYTES (1024 * 1024)
+#define BATCH_BYTES (128 * 1024)
+
 static void input_ready(struct watch *w, uint32_t events) {
   (void)events;
   static uint8_t bytes[WINDOW];
@@ -30,12 +34,11 @@ static void input_ready(struct watch *w, uint32_t events) {
   else if (n == 0 || errno != EAGAIN) _exit(0); // nobody listens any more
 }
 
-// As much as possible in one write, because each one wakes every process between here and the client.
 static void write_output(struct watch *w, uint32_t events) {
   (void)events;
   if (!buffer_length(&output)) return;
   ssize_t n = write(w->fd, output.data + output.start, buffer_length(&output));
-  if (n > 0) buffer_consume(&output, n);
+  if (n > 0) output.start += n; // buffer_consume would free the memory after each batch
   else if (errno != EAGAIN) _exit(0);
   watch_set(w, buffer_length(&output) ? EPOLLOUT : 0);
 }
@@ -45,10 +48,9 @@ static void serve(const char *root) {
   if (root && (chroot(root) < 0 || chdir("/") < 0)) _exit(1);
   signal(SIGPIPE, SIG_IGN);
   umask(022);
-  for (int fd = 0; fd <= 1; fd++) {
-    set_nonblocking(fd);
-    fcntl(fd, F_SETPIPE_SZ, WINDOW); // only for speed, so it may fail
-  }
+  set_nonblocking(0);
+  set_nonblocking(1);
+  if (!root) fcntl(1, F_SETPIPE_SZ, PIPE_BYTES); // only for speed, so it may fail
   epoll = epoll_create1(EPOLL_CLOEXEC);
   sigset_t set;
   sigemptyset(&set);
@@ -58,9 +60,13 @@ static void serve(const char *root) {
   watch_add(&signals, signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC), EPOLLIN, reap, NULL);
   struct watch input, writable = {.fd = 1, .ready = write_output};
   watch_add(&input, 0, EPOLLIN, input_ready, NULL);
-  for (;;) {
+  for (size_t before = 0;;) {
     int wait = run_timers();
-    write_output(&writable, 0);
+    // Each write wakes every process between here and the client, so it waits while a source delivers full chunks.
+    size_t pending = buffer_length(&output);
+    if (pending >= before + CHUNK && pending < BATCH_BYTES) wait = 0;
+    else write_output(&writable, 0);
+    before = buffer_length(&output);
     round_count = epoll_wait(epoll, round_events, 32, wait);
     for (round_at = 0; round_at < round_count; round_at++) {
       struct watch *w = round_events[round_at].data.ptr;

@@ -106,8 +106,14 @@ function thawing<Target, Result>(
 
 /** Settles when either side has closed the connection. To observe that, it replaces the readable side. */
 function closing(connection: Duplex): Promise<void> {
-  const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
-  const closed = connection.readable.pipeTo(writable);
-  Object.assign(connection, { readable });
-  return closed;
+  const reader = connection.readable.getReader();
+  connection.readable = new ReadableStream({
+    async pull(controller) {
+      const { done, value } = await reader.read();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: (reason) => reader.cancel(reason),
+  });
+  return reader.closed;
 }

@@ -265,7 +265,7 @@ export class DockerRuntime implements cri.ContainerRuntime, Pick<PodInspector, '
       throw new RuntimeError('FailedPrecondition', `sandbox container "${podSandboxId}" is not running`);
     const { agent } = await this.host.node();
     try {
-      return await dial(agent, '127.0.0.1', port, ['netns', `/proc/${sandbox.State.Pid}/ns/net`]);
+      return await dial(agent, '127.0.0.1', port, { netns: `/proc/${sandbox.State.Pid}/ns/net`, isBulk: true });
     } catch (error) {
       const what = `failed to connect to localhost:${port} inside namespace "${podSandboxId}"`;
       throw new RuntimeError('Unavailable', `${what}: ${messageOf(error)}`);

@@ -88,9 +88,17 @@ export function dialError(error: unknown, host: string, port: number): string {
   return `dial tcp ${host}:${port}: ${known ?? messageOf(error)}`;
 }
 
-/** Connects from the agent's network namespace, or the one in `where` ("netns", path). Rejects with Go's message. */
-export async function dial(agent: Agent, host: string, port: number, where: readonly string[] = []): Promise<Duplex> {
-  const stream = agent.open(['tcp', 'host', host, 'port', String(port), ...where]);
+interface DialOptions {
+  /** The path of a network namespace. By default it is the agent's. */
+  netns?: string;
+  isBulk?: boolean;
+}
+
+/** Rejects with Go's message. */
+export async function dial(agent: Agent, host: string, port: number, options: DialOptions = {}): Promise<Duplex> {
+  const { netns, isBulk } = options;
+  const stream = agent.open(['tcp', 'host', host, 'port', String(port), ...(netns ? ['netns', netns] : [])]);
+  if (isBulk) stream.tuneForBulk();
   try {
     await stream.started;
   } catch (error) {
