@@ -91,7 +91,7 @@ const map = <T>(item: GoType<T>) =>
     () => ({}),
     (node, source) => {
       const pairs = pairsOf(node, source);
-      return pairs && Object.fromEntries(pairs.entries().map(([key, { value }]) => [key, item.decode(value, source)]));
+      return pairs && Object.fromEntries([...pairs].map(([key, { value }]) => [key, item.decode(value, source)]));
     },
   );
 

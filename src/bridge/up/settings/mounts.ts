@@ -62,7 +62,7 @@ export async function requireConsent(
     isProject
       ? `mounts outside the current folder (${current}) need your consent:`
       : `mounts need your consent, because the current folder (${current}) holds private files:`,
-    ...bySource.entries().map(([source, uses]) => {
+    ...[...bySource].map(([source, uses]) => {
       const access = uses.every(({ readOnly }) => readOnly) ? 'read' : 'read, change and delete';
       return `  any pod could ${access} ${JSON.stringify(source)}, as root`;
     }),

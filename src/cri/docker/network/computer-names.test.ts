@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { decode, encode } from '@dnsquery/dns-packet';
 import { expect, test, vi } from 'vitest';
 import { realClock } from '../../../env/scaled-clock.ts';
@@ -7,7 +8,7 @@ import { answerComputerNames, computerAddress } from './computer-names.ts';
 
 const question = (name: string, type: 'A' | 'AAAA' = 'A') => ({ name, type });
 const portWith = (...received: Datagram[]) => ({
-  received: ReadableStream.from(received),
+  received: Readable.from(received),
   send: vi.fn<DatagramPort['send']>(),
 });
 
