@@ -105,7 +105,7 @@ test('nothing changes on the engine before the browser connects, nor when anothe
   expect(existsSync(user.files.data)).toBe(false);
 });
 
-test('its browser moves the objects, and the pod keeps running', async () => {
+test('its browser moves the objects, and the pod keeps all its files', async () => {
   const up = user.up('--nodes=2');
   await expect.poll(up.output).toContain('still in your browser');
   const page = await context.newPage();
@@ -117,7 +117,8 @@ test('its browser moves the objects, and the pod keeps running', async () => {
   // The self-test's PersistentVolume is removed a moment later.
   await expect.poll(objects).toBe(before.objects);
   expect(await authority()).toEqual(before.authority);
-  for (const folder of ['data', 'files', 'scratch']) await expect.poll(() => starts(folder)).toBe('1\n');
+  // The nodes' containers get the new agent, so the pod's container restarts once.
+  for (const folder of ['data', 'files', 'scratch']) await expect.poll(() => starts(folder)).toBe('2\n');
   expect(await kubectl('exec db -- cat /password/value')).toBe('hunter2');
   await expect.poll(() => kubectl('exec db -- nslookup kubernetes.default.svc.cluster.local')).toContain('10.96.0.1');
 });
@@ -127,5 +128,5 @@ test('a new pod finds the data after down, without a browser', async () => {
   await user.down();
   expect((await finished(user.up())).code).toBe(0);
   await kubectl('apply -f -', manifest);
-  for (const folder of ['data', 'files']) await expect.poll(() => starts(folder)).toBe('2\n');
+  for (const folder of ['data', 'files']) await expect.poll(() => starts(folder)).toBe('3\n');
 });
