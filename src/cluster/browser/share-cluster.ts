@@ -2,9 +2,9 @@
 // (follower-cluster.ts).
 
 import { listenForTabs } from '../../env/worker/broadcast-link.ts';
+import type { Handler } from '../../lib/http/handler.ts';
 import { HttpServerLink, textResponse } from '../../lib/http/http-link.ts';
 import type { Cluster } from '../cluster.ts';
-import { serveCluster } from '../link/serve-cluster.ts';
 
 export const channelName = (cluster: string) => `drydock/${cluster}`;
 
@@ -28,17 +28,23 @@ const backlog = 2000;
 
 /** Lets other tabs follow a cluster that runs here. Returns a function that ends it. */
 export function shareCluster(cluster: Cluster, { watched, handOver }: Sharing): () => void {
-  const createHandler = serveCluster(cluster, { backlog });
+  let createHandler: (() => Handler) | undefined;
+  // Most clusters never have a follower.
+  async function openHandler(): Promise<Handler> {
+    const { serveCluster } = await import('../link/serve-cluster.ts');
+    createHandler ??= serveCluster(cluster, { backlog });
+    return createHandler();
+  }
   let tabs = 0;
   return listenForTabs(channelName(cluster.config.name), (link) => {
-    const handler = createHandler();
+    const handler = openHandler();
     new HttpServerLink(link, async (request) => {
       const { pathname } = new URL(request.url);
       if (request.method === 'POST' && pathname === tabPaths.handOver) {
         handOver();
         return textResponse(202, 'yours');
       }
-      if (pathname !== tabPaths.watching) return handler(request);
+      if (pathname !== tabPaths.watching) return (await handler)(request);
       watched(++tabs);
       request.signal.addEventListener('abort', () => watched(--tabs));
       return new Response(new ReadableStream());

@@ -85,12 +85,7 @@ export class LinkedCluster implements Cluster {
     void connection.keepOpen({
       connected: () => this.#conductor.connected(),
       update: (update) => this.#update(update),
-      disconnected: () => {
-        this.isAttached = false;
-        this.visitors = [];
-        this.#conductor.disconnected();
-        this.#onChange();
-      },
+      disconnected: () => this.#disconnected(),
     });
   }
 
@@ -125,6 +120,16 @@ export class LinkedCluster implements Cluster {
     return Promise.reject(
       new Error(this.readOnly ? readOnlyMessage : 'to delete this cluster, run drydock down --volumes'),
     );
+  }
+
+  /** The faults may have ended with the cluster's process, and cannot be cleared from here. */
+  #disconnected(): void {
+    this.isAttached = false;
+    this.visitors = [];
+    if (!this.readOnly) Object.assign(this.faults, { cuts: [], router: {}, troubles: new Map() });
+    for (const subscriber of this.#onProcesses) subscriber(this.#processes);
+    this.#conductor.disconnected();
+    this.#onChange();
   }
 
   /** Subscribers to processes and events read the other parts, so those are set first. */

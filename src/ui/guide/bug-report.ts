@@ -48,7 +48,7 @@ function clusterLines({ cluster, failedToStart, addonState }: ReportInput): stri
     .filter((name) => addonSpecOf(addonState, name)?.state === 'enabled');
   const injected = [faults.router, ...(faults.troubles?.values() ?? [])].flatMap(Object.values).flat();
   return [
-    `Cluster: in ${cluster.readOnly ? 'another' : 'this'} tab`,
+    cluster.dockerLink ? 'Cluster: drydock up' : `Cluster: in ${cluster.readOnly ? 'another' : 'this'} tab`,
     `kubeadm: ${yesNo(config.kubeadm)}`,
     `Racks: ${config.racks?.length ?? 0}`,
     `External etcd: ${yesNo(config.etcd)}`,

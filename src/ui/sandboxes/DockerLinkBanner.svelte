@@ -9,7 +9,7 @@
   import { useFeatures } from '../state/features.ts';
   import { leaveFor } from './sandboxes.svelte.ts';
 
-  const { connection, files, stepping } = useFeatures();
+  const { files, stepping } = useFeatures();
   let linkState = $state(dockerLink.state);
   let copyError = $state('');
   let isCopying = $state(false);
@@ -75,8 +75,6 @@
         <button type="button" class="btn" disabled={isCopying} onclick={openCopy}>Open a copy</button>
       {:else if linkState === 'move failed'}
         <button type="button" class="btn" onclick={() => dockerLink.update({ state: 'moving' })}>Try again</button>
-      {:else if linkState === 'connected'}
-        <button type="button" class="btn" onclick={() => connection.cluster?.conductor.resume()}>Resume</button>
       {/if}
     {/snippet}
   </Banner>
