@@ -81,7 +81,9 @@ test('a tab shows what happened before it was opened, and runs no cluster of its
   page = await openTab(link);
   clusterUrl = page.url();
   await expect(page.getByRole('button', { name: 'Sandbox: Docker cluster' })).toBeVisible();
-  await expect(page.getByRole('button', { name: /^External clients.*kubectl v1/ })).toBeVisible();
+  await page.getByRole('button', { name: /^External clients/ }).click();
+  await expect(page.getByRole('menuitem', { name: /^kubectl v1/ })).toBeVisible();
+  await page.keyboard.press('Escape');
   await expect(banner(page)).toBeHidden();
   expect(page.workers().filter((worker) => /etcd|kube-|node-/.test(worker.url()))).toEqual([]);
   const gates = await page.evaluate(() => {
@@ -176,7 +178,7 @@ test('the tab says that the cluster is down, and reconnects when it is back with
   expect(await shell('kubectl get pods')).toContain('drydock up');
   await up('--nodes=3');
   await expect(banner(page)).toBeHidden();
-  await expect(page.getByRole('button', { name: /^Node node-3\b/ }).first()).toBeVisible();
+  await expect(page.getByRole('button', { name: /^node-3 Ready/ }).first()).toBeVisible();
   const creations = await page.evaluate(
     () => window.drydock.cluster?.trace.events({ gates: ['committed'], subject: { name: 'held' } }).length,
   );
