@@ -11,7 +11,7 @@ const optional =
 /** The dynamic imports of a first visit, which should load little unused code. */
 const startup = [
   /\/ui\/figure\/(main|mount)\.ts$/,
-  /\/(offline|authority|indexeddb-disk|stuck|xterm|monaco|shell\/index)\.ts$/,
+  /\/(page-bridge|offline|authority|indexeddb-disk|stuck|xterm|monaco|shell\/index)\.ts$/,
   /\/(Terminals|Scrubber|Shortcuts|Inspector|ExternalClientsMenu|GlossaryText)\.svelte$/,
   /\/(PageTitle|StuckBanner|Links|ResourceGroups)\.svelte$/,
   /\/translation\/guard\.ts$/,

@@ -175,7 +175,7 @@ test('the tab says that the cluster is down, and reconnects when it is back with
   await shell('echo mine > notes.txt');
   process.kill(user.files.readRunning()!.pid, 'SIGKILL');
   await expect(banner(page)).toContainText('Run drydock up to continue');
-  expect(await shell('kubectl get pods')).toContain('drydock up');
+  expect(await shell('kubectl get pods')).toContain('was refused');
   await up('--nodes=3');
   await expect(banner(page)).toBeHidden();
   await expect(page.getByRole('button', { name: /^node-3 Ready/ }).first()).toBeVisible();

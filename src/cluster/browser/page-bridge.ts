@@ -5,51 +5,23 @@
 
 import { apiPath } from '../../api/paths.ts';
 import { type Clock, every, sleep } from '../../env/clock.ts';
-import { randomHex } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type BridgeWelcome, type ContextClaim, contextMoved, revoked } from '../config/bridge-protocol.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';
 import type { LocalServer } from '../config/plan.ts';
-import { dockerClusterOf } from '../sandbox/kinds.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
-import { mayUseLocalServer, takesFreeContext } from '../storage/sandboxes/trust.ts';
-import { storedKey } from '../storage/site/server-keys.ts';
+import { takesFreeContext } from '../storage/sandboxes/trust.ts';
 import { Visitors } from '../visitors.ts';
 import { BridgeRequests } from './bridge-requests.ts';
-import { connectToServer, dockerClusterKey, redeemInvitation, serverAddress, unknownKey } from './local-server.ts';
+import { connectToServer, unknownKey } from './local-server.ts';
+import { localServer, ownKey } from './server-access.ts';
 
-const ownKey = storedKey('bridge');
-/** Identifies this browser's cluster to the server, Docker Engines and external etcds. */
-const ownCluster = storedKey('docker/cluster');
 /** A standard WebSocket close code. */
 const normalClosure = 1000;
 const minBackoffMs = 1000;
 const maxBackoffMs = 30_000;
 /** Interval between retries of unreachable hosts, in ms. */
 const retryInterval = 30_000;
-
-/** Redeems invitations in the URL (#bridge=...), now or later, and notifies the tab that runs the cluster. */
-export function acceptInvitations(): Promise<void> {
-  addEventListener('hashchange', () => void acceptInvitation());
-  return acceptInvitation();
-}
-
-async function acceptInvitation(): Promise<void> {
-  const key = await redeemInvitation();
-  if (key === undefined) return;
-  await (dockerClusterOf(currentSandbox) ? dockerClusterKey : ownKey).write(key);
-}
-
-/** How processes connect to the local server. Undefined until this browser is authorized. */
-export function localServer(): LocalServer | undefined {
-  const key = ownKey.read();
-  if (key === null || !mayUseLocalServer(currentSandbox)) return undefined;
-  const stored = ownCluster.read();
-  const cluster = stored ?? randomHex(systemRandom, 16);
-  if (stored === null) void ownCluster.write(cluster);
-  return { url: serverAddress(`/${cluster}/${currentSandbox.id}`), key, cluster };
-}
 
 /** Cluster operations that the bridge needs besides API requests. */
 interface BridgedCluster {

@@ -34,13 +34,13 @@ import { requestPersistence } from '../storage/site/persistent-storage.ts';
 import { findNodeImage, prefetchNodeImage } from './node-image.ts';
 import { nodePoolOf } from './node-pool.ts';
 import type { OfflineOptions } from './offline.ts';
-import { localServer, PageBridge } from './page-bridge.ts';
 import { type ClusterLock, lockCluster } from './page-lock.ts';
+import { localServer } from './server-access.ts';
 import { shareCluster } from './share-cluster.ts';
 import { collectTraceGarbage } from './trace-garbage.ts';
 import { startWorkerCluster, type WorkerCluster } from './worker-cluster.ts';
 
-export { acceptInvitations } from './page-bridge.ts';
+export { acceptInvitations } from './server-access.ts';
 
 export interface PageClusterOptions extends Pick<OfflineOptions, 'saveLessons'> {
   config?: ClusterConfig;
@@ -108,9 +108,12 @@ async function follow(
 
 async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Cluster> {
   let egress: EgressPolicy | undefined;
+  let bridgeModule: typeof import('./page-bridge.ts') | undefined;
   try {
     // The tab that held the lock may have changed the settings, or deleted the sandbox.
-    await records.refresh(['sandboxes', 'sandboxSettings']);
+    const refreshed = records.refresh(['sandboxes', 'sandboxSettings']);
+    const loaded = mayUseLocalServer(currentSandbox) ? import('./page-bridge.ts') : undefined;
+    [bridgeModule] = await Promise.all([loaded, refreshed]);
     if (!findSandbox(currentSandbox.id)) throw new Error('This sandbox was deleted. Reload the page.');
     if (needsHostApproval(currentSandbox)) egress = (await import('./host-approvals.ts')).hostApprovals;
   } catch (error) {
@@ -171,24 +174,24 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     const engines = cluster.config.nodes.flatMap(({ engine }) => (engine ? [engine] : []));
     writeSetting(dockerHostsKey, JSON.stringify(engines));
   };
-  const bridge = !mayUseLocalServer(currentSandbox)
-    ? undefined
-    : new PageBridge(cluster, new ScaledClock(), {
-        frontKey: cluster.plan.frontKey,
-        used(inUse) {
-          hasExternalClients = inUse;
-          updateVisibility();
-        },
-        retry: (process) => cluster.table.retry(process),
-        addNode(node) {
-          cluster.addNode(node);
-          storeDockerHosts();
-        },
-        removeNode() {
-          cluster.removeNode();
-          storeDockerHosts();
-        },
-      });
+  const bridge =
+    bridgeModule &&
+    new bridgeModule.PageBridge(cluster, new ScaledClock(), {
+      frontKey: cluster.plan.frontKey,
+      used(inUse) {
+        hasExternalClients = inUse;
+        updateVisibility();
+      },
+      retry: (process) => cluster.table.retry(process),
+      addNode(node) {
+        cluster.addNode(node);
+        storeDockerHosts();
+      },
+      removeNode() {
+        cluster.removeNode();
+        storeDockerHosts();
+      },
+    });
   if (bridge) cluster.bridge = bridge;
   const halt = () => {
     ending.abort();

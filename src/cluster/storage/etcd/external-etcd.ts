@@ -3,7 +3,7 @@
 import { randomUuid } from '../../../env/random.ts';
 import { systemRandom } from '../../../env/system-random.ts';
 import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { localServer } from '../../browser/page-bridge.ts';
+import { localServer } from '../../browser/server-access.ts';
 import type { Cluster, ConfirmExistingData } from '../../cluster.ts';
 import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
 import { externalEtcdKey } from '../../sandbox/stored-config.ts';
