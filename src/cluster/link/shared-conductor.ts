@@ -11,7 +11,7 @@ import type { UnplacedEvent } from '../../trace/event.ts';
 import type { GateCalls, GateNotice } from './protocol.ts';
 
 /** Real ms. It must outlast a page's longest rendering, or breakpoints would be missed. */
-export const answerTimeoutMs = 2000;
+const answerTimeoutMs = 2000;
 
 type Condition = Extract<GateNotice, { type: 'question' }>['condition'];
 
