@@ -190,3 +190,15 @@ test('bad input and failed requests give the errors of a local cluster', async (
   cluster.fetch = () => Promise.reject(refused);
   await expect(viewer.fetch('/version')).rejects.toEqual(refused);
 });
+
+test('a request to a node streams both ways', async () => {
+  const { cluster, attach } = setUp();
+  const fetchNode = vi.fn(async (_: string, __: string, init?: RequestInit) => new Response(init?.body));
+  Object.assign(cluster, { fetchNode });
+  const { cluster: viewer } = await attach();
+  const { readable, writable } = new TransformStream<Uint8Array>();
+  const { body } = await viewer.fetchNode!('node-1', '/dial?port=80', { method: 'POST', body: readable });
+  void writable.getWriter().write(Uint8Array.of(1, 2));
+  expect((await body!.getReader().read()).value).toEqual(Uint8Array.of(1, 2));
+  expect(fetchNode.mock.lastCall?.slice(0, 2)).toEqual(['node-1', '/dial?port=80']);
+});

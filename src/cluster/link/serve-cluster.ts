@@ -7,6 +7,7 @@ import { systemRandom } from '../../env/system-random.ts';
 import { messageOf } from '../../lib/errors.ts';
 import type { Handler } from '../../lib/http/handler.ts';
 import { textResponse, toFetchArguments } from '../../lib/http/http-link.ts';
+import { StreamedRequest } from '../../lib/http/streamed-request.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import {
@@ -99,7 +100,11 @@ async function invoke(calls: Partial<Calls>, request: Request): Promise<CallResu
 
 async function forward(cluster: Cluster, { programs }: ClusterControl, request: Request): Promise<Response> {
   const { pathname, search, searchParams } = new URL(request.url);
-  const init = { ...(await toFetchArguments(request)).init, headers: [...request.headers] };
+  // A connection to a node streams both ways, whatever its content type.
+  const { method, signal } = request;
+  const isStreamed: boolean = request instanceof StreamedRequest;
+  const sent = isStreamed ? { method, body: request.body, signal } : (await toFetchArguments(request)).init;
+  const init = { ...sent, headers: [...request.headers] };
   const to = searchParams.get('to') ?? '';
   const path = searchParams.get('path') ?? '';
   const send = () => {
