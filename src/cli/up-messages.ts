@@ -6,12 +6,17 @@ import type { Obstacle } from '../bridge/up/readiness.ts';
 import type { Launch } from '../bridge/up/run.ts';
 import { describeSettings } from '../bridge/up/settings/settings.ts';
 import { contextName, type RunningUp, type UpFiles } from '../bridge/up/state.ts';
+import { substituteFor } from '../cri/docker/network/privileged-ports.ts';
 import { pluralize } from '../lib/pluralize.ts';
 import { quotePath } from './quote.ts';
 
 type Stored = Pick<Launch, 'settings' | 'site' | 'userKubeconfig'>;
 
 export const waitingForLock = 'Waiting for another drydock up or drydock down to finish.';
+
+export const movedPorts = `This computer does not let Docker listen on 127.0.0.1 below port 1024. For an Ingress or any such port, use
+  http://localhost:${substituteFor(80)} instead of port 80
+  https://localhost:${substituteFor(443)} instead of port 443`;
 
 /** Says beforehand what will be created and removed. */
 export function describePlan(plan: UpPlan, stored: Stored, files: UpFiles): string {

@@ -16,6 +16,7 @@ import { apiOf } from '../bridge/up/running-api.ts';
 import { resolveSettings } from '../bridge/up/settings/settings.ts';
 import { type RunningUp, type SiteSettings, UpFiles } from '../bridge/up/state.ts';
 import { DockerClient } from '../cri/docker/client/client.ts';
+import { deniesPrivilegedPorts } from '../cri/docker/network/privileged-ports.ts';
 import { realClock } from '../env/scaled-clock.ts';
 import { attempt } from '../lib/errors.ts';
 import { builtSite } from './built-site.ts';
@@ -28,6 +29,7 @@ import {
   describePlan,
   describeReady,
   describeStored,
+  movedPorts,
   waitingForLock,
 } from './up-messages.ts';
 
@@ -72,6 +74,7 @@ export async function upFrom(
   const started = flags.foreground ? await startHere(files, launch) : startDetached(files, entry, launch);
   const ready = await followStart(files, started, flags.open);
   console.log(`\n${describeReady(plan)}\n${describeAccess(ready, files, launch)}`);
+  await reportMovedPorts(plan);
   if (flags.open && !ready.isShown) await showPage(ready);
 }
 
@@ -178,9 +181,18 @@ async function attach(files: UpFiles, plan: UpPlan, wanted: Wanted, { pid }: Run
   const docker = new DockerClient(plan.socketPath);
   const wait = { api: apiOf(running.context!), docker, nodeNames: plan.nodeNames, clock: realClock };
   const obstacles = await waitForNodes({ ...wait, signal: new AbortController().signal }, recoveryMs);
-  if (obstacles.length === 0) return console.log(`\n${describeReady(plan)}`);
+  if (obstacles.length === 0) {
+    console.log(`\n${describeReady(plan)}`);
+    return reportMovedPorts(plan);
+  }
   const remedy = `Look for an injected fault or a pause in the page, or restart with ${commandLine('down')} and ${commandLine('up')}.`;
   throw new Error([...obstacles.map(describeObstacle), remedy].join('\n'));
+}
+
+/** Otherwise the first sign would be a refused connection to an Ingress. Other systems are spared the trial's time. */
+async function reportMovedPorts({ socketPath, nodeNames: [nodeName = ''] }: UpPlan): Promise<void> {
+  if (process.platform !== 'darwin') return;
+  if (await deniesPrivilegedPorts(new DockerClient(socketPath), nodeName)) console.log(`\n${movedPorts}`);
 }
 
 const showPage = async ({ link = '' }: RunningUp) => (await import('./page.ts')).showPage(link);

@@ -11,7 +11,10 @@ import { noImage, publicDirectory } from '../../machine/testing/image.ts';
 import type { ContainerConfig } from '../runtime.ts';
 import { exampleContainer, exampleSandbox } from '../testing/conformance-examples.ts';
 import { DockerApiError, DockerClient } from './client/client.ts';
+import { ensureAgentImage } from './host/agent-image.ts';
 import { createDockerNode } from './index.ts';
+import { deniesPrivilegedPorts } from './network/privileged-ports.ts';
+import { noOperation, succeedsInContainer } from './runtime/trial-run.ts';
 import { noEngine, startTestEngine, type TestEngine } from './testing/engine.ts';
 
 interface CreateRequest {
@@ -142,14 +145,15 @@ skipIf(noEngine).describe('a Docker node', { timeout: 180_000 }, () => {
   const eventually = { timeout: 20_000 };
 
   test('on a Mac that denies privileged ports, publishes 80 and 443 at other ports of the loopback', async () => {
-    const { control, request } = await startGreeter({ 22: 23 });
+    const { control, request } = await startGreeter({ 443: 443, 22: 23, 25: 2525 });
     const portErrors = {
       '80/tcp': 'exposing port TCP 127.0.0.1:80 -> 0.0.0.0:0: not allowed as current user.',
       '443/tcp': 'connecting to /var/run/com.docker.vmnetd.sock: connect: no such file or directory',
       '23/tcp': 'listen tcp 127.0.0.1:23: bind: permission denied',
+      '2525/tcp': 'listen tcp 127.0.0.1:2525: bind: permission denied',
     };
     imitate({ portErrors });
-    const requests = [{ ...request(80), containerPort: 80 }, request(443), request(22)];
+    const requests = [{ ...request(80), containerPort: 80 }, request(443), request(22), request(25)];
     const listForwarders = async () =>
       (await engine.docker.json<{ Id: string; Ports: object[] | null }[]>('GET', '/containers/json'))
         .filter(({ Ports }) => Ports?.length)
@@ -157,14 +161,29 @@ skipIf(noEngine).describe('a Docker node', { timeout: 180_000 }, () => {
     expect(await control.publishPorts(requests)).toMatchObject([
       { localPort: 20080, note: expect.stringMatching(/does not permit .*127.0.0.1:80.*--publish=LOCAL_PORT:80/) },
       { localPort: 20443 },
-      { localPort: 23, error: 'this computer does not permit Docker to listen on 127.0.0.1:23' },
+      { localPort: 20023, note: expect.stringMatching(/127.0.0.1:23\..*--publish=LOCAL_PORT:22/) },
+      { localPort: 2525, error: 'this computer does not permit Docker to listen on 127.0.0.1:2525' },
     ]);
     await expect.poll(() => greetingAt(20080), eventually).toBe('80');
     await expect.poll(() => greetingAt(20443), eventually).toBe('443');
     const forwarders = await listForwarders();
-    expect(forwarders).toMatchObject([{ Ports: [{ IP: '127.0.0.1' }] }, { Ports: [{ IP: '127.0.0.1' }] }]);
+    expect(forwarders).toMatchObject(Array(3).fill({ Ports: [{ IP: '127.0.0.1' }] }));
     await control.publishPorts(requests);
     expect(await listForwarders()).toEqual(forwarders);
+  });
+
+  test('a trial finds out whether privileged ports are denied, and leaves nothing', async () => {
+    const docker = new DockerClient(engine.socketPath);
+    const portErrors: Record<string, string> = {};
+    imitate({ portErrors });
+    const trial = { Image: await ensureAgentImage(docker), Cmd: noOperation, port: 1023 };
+    expect(await succeedsInContainer(docker, 'node-1', trial)).toBe(true);
+    expect(await deniesPrivilegedPorts(docker, 'node-1')).toBe(false);
+    portErrors['1023/tcp'] = 'listen tcp 127.0.0.1:1023: bind: address already in use';
+    expect(await deniesPrivilegedPorts(docker, 'node-1')).toBe(false);
+    portErrors['1023/tcp'] = 'listen tcp 127.0.0.1:1023: bind: permission denied';
+    expect(await deniesPrivilegedPorts(docker, 'node-1')).toBe(true);
+    expect(await docker.json('GET', '/containers/json', { query: { all: true } })).toEqual([]);
   });
 
   test('on a Mac whose AirPlay has port 5000, the engine still reaches a registry there', async () => {

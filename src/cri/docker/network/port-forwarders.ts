@@ -19,6 +19,7 @@ import type { DockerHost } from '../host/host.ts';
 import { runAgent } from '../host/host-tools.ts';
 import { ignoreRemoved } from '../host/node-resources.ts';
 import type { NodeRules } from './node-rules.ts';
+import { isPortDenied } from './privileged-ports.ts';
 
 export interface Forward {
   protocol: 'TCP' | 'UDP' | 'SCTP';
@@ -50,7 +51,6 @@ const anyAddress = '0.0.0.0';
 const maxForwarders = 100;
 /** The API has no error codes. Docker Desktop passes on the errors of macOS and Windows. */
 const addressInUse = /address already in use|port is already allocated|only one usage of each socket address/i;
-const notPermitted = /vmnetd|not allowed as current user|bind: permission denied|forbidden by its access permissions/i;
 
 const keyOf = ({ protocol, localIp, localPort, ip, port, isPreemptible }: Forward) =>
   JSON.stringify({ protocol, localIp, localPort, ip, port, isPreemptible });
@@ -153,9 +153,9 @@ export class PortForwarders {
       return undefined;
     } catch (error) {
       if (id) await this.remove(id);
-      const response = error instanceof DockerApiError ? error.message : '';
-      if (addressInUse.test(response)) return { cause: 'inUse', message: inUse };
-      if (notPermitted.test(response))
+      if (error instanceof DockerApiError && addressInUse.test(error.message))
+        return { cause: 'inUse', message: inUse };
+      if (isPortDenied(error))
         return { cause: 'notPermitted', message: `this computer does not permit Docker to listen on ${address}` };
       return { message: messageOf(error) };
     }

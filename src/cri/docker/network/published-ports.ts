@@ -7,6 +7,7 @@ import type { DockerHost } from '../host/host.ts';
 import type { NodeContainer } from '../host/node-container.ts';
 import type { NodeRules } from './node-rules.ts';
 import { type ForwardFailure, loopback, PortForwarders } from './port-forwarders.ts';
+import { firstUnprivilegedPort, substituteFor } from './privileged-ports.ts';
 
 interface Attempt {
   request: ServicePortRequest;
@@ -14,9 +15,6 @@ interface Attempt {
   failure?: ForwardFailure | undefined;
 }
 
-const firstUnprivilegedPort = 1024;
-/** Port 80 becomes 20080. Applications use 8080, browsers block 10080, and node ports start at 30000. */
-const substituteOffset = 20_000;
 const airPlayPorts = [5000, 7000];
 
 const isHostPort = ({ containerPort }: ServicePortRequest) => containerPort !== undefined;
@@ -27,7 +25,7 @@ export class PublishedPorts {
   private readonly host: DockerHost;
   private readonly hostPorts: PortForwarders;
   private readonly servicePorts: PortForwarders;
-  /** Those that the engine may not open. macOS permits users only the wildcard address, which would expose them. */
+  /** The local ports that the engine may not open. */
   private readonly privilegedPorts = new Set<number>();
 
   constructor(host: DockerHost, rules: NodeRules) {
@@ -85,23 +83,31 @@ export class PublishedPorts {
         port: request.containerPort ?? request.port,
       })),
     );
-    for (const [i, { port }] of requests.entries())
-      if (failures[i]?.cause === 'notPermitted' && port < firstUnprivilegedPort) this.privilegedPorts.add(port);
+    for (const [i, { localPort }] of attempts.entries())
+      if (failures[i]?.cause === 'notPermitted' && localPort < firstUnprivilegedPort)
+        this.privilegedPorts.add(localPort);
     const hasMoved = attempts.some(({ request, localPort }) => localPort !== this.localPortOf(request.port));
     if (hasMoved) return this.publish(forwarders, requests);
     return attempts.map((attempt, i) => ({ ...attempt, failure: failures[i] }));
   }
 
+  private configuredPortOf(port: number): number {
+    return this.host.settings.publish?.[port] ?? port;
+  }
+
+  /** A configured port moves too, because a course's kind file names 80 and 443 for every computer. */
   private localPortOf(port: number): number {
-    return this.host.settings.publish?.[port] ?? (this.privilegedPorts.has(port) ? port + substituteOffset : port);
+    const configured = this.configuredPortOf(port);
+    return this.privilegedPorts.has(configured) ? substituteFor(configured) : configured;
   }
 
   private resultOf({ request, localPort, failure }: Attempt): PublishedPort {
     const result = { ...request, localPort };
     if (failure?.cause === 'inUse') return { ...result, error: failure.message + holderOf(localPort) };
     if (failure) return { ...result, error: failure.message };
-    if (localPort === (this.host.settings.publish?.[request.port] ?? request.port)) return result;
-    const note = `This computer does not permit Docker to listen on ${loopback}:${request.port}. To choose the port, start Drydock with --publish=LOCAL_PORT:${request.port}`;
+    const configured = this.configuredPortOf(request.port);
+    if (localPort === configured) return result;
+    const note = `This computer does not permit Docker to listen on ${loopback}:${configured}. To choose the port, start Drydock with --publish=LOCAL_PORT:${request.port}`;
     return { ...result, note };
   }
 }

@@ -5,12 +5,10 @@
 import { type ContainerConfig, RuntimeError } from '../../runtime.ts';
 import type { DockerHost } from '../host/host.ts';
 import type { NodeContainer } from '../host/node-container.ts';
-import { succeedsInContainer } from './trial-run.ts';
+import { noOperation, succeedsInContainer } from './trial-run.ts';
 
 /** By session, because a restarted engine may be another installation. */
 const results = new WeakMap<NodeContainer, boolean>();
-/** The agent sends itself the null signal, and exits. */
-const noOperation = ['signal', '1', '0'];
 
 /**
  * Returns the configuration unchanged if the engine can apply it. A hosted program's container does without the flag,
