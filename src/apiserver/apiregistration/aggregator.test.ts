@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { backgroundHeader, webhookSkipped } from '../../api/endpoints/background.ts';
 import { channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import type { ApiServerConfig } from '../config.ts';
 import { type Harness, startHarness } from '../testing/harness.ts';
 
 const apiServices = '/apis/apiregistration.k8s.io/v1/apiservices';
 const tides = { name: 'tides', kind: 'Tide', namespaced: true, verbs: ['get', 'list'] };
 
 /** Creates an APIService, then its Service, then a backend that responds to every request with `response`. */
-async function start(response: unknown = { resources: [tides] }) {
-  const api = await startHarness();
+async function start(response: unknown = { resources: [tides] }, config: Partial<ApiServerConfig> = {}) {
+  const api = await startHarness(config);
   const received: string[] = [];
   api.simulation.env('node-1').network.serve('node-1:10250', async ({ body }) => {
     const respond = async (controller: ReadableStreamDefaultController) => {
@@ -65,6 +66,15 @@ test('only authorized requests are proxied, with identity headers set by the API
   expect(heard.at(-1)).toContain('x-remote-group: system:masters\r\nx-remote-group: system:authenticated\r\n');
   expect(heard.at(-1)).not.toMatch(/neptune|authorization/);
   expect((await call('GET', path, undefined, { 'impersonate-user': 'guest' })).code).toBe(403);
+});
+
+test.each(['ada\r\nx-remote-group: tutors', '\nx-remote-group: tutors'])('the user %j adds no header', async (name) => {
+  const user = { name, uid: '', groups: ['system:masters'], extra: {} };
+  const authenticate = async (token: string) => (token === 'odd' ? user : undefined);
+  const { call, heard } = await start(undefined, { authenticate });
+  const { code, body } = await call('GET', '/apis/sea.example/v1/tides', undefined, { authorization: 'Bearer odd' });
+  expect([code, body.message]).toEqual([503, expect.stringContaining('invalid header field "x-remote-user"')]);
+  expect(heard.join()).not.toContain('tutors');
 });
 
 test("the editor's dry runs are not proxied, but a user's are", async () => {
