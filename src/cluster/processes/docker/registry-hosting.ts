@@ -35,7 +35,8 @@ export class RegistryHosting {
   /** The engine pushes to this port, and pulls from it. */
   async #write(localPort: number | undefined): Promise<void> {
     const text = (localPort ? `host: "localhost:${localPort}"\n` : '') + help;
-    if (text === this.#written) return;
+    // A host is checked each time, because a node that lags may have overwritten it, or the user may have deleted it.
+    if (!localPort && text === this.#written) return;
     const data = { [dataKey]: text };
     const live = await this.#client.get(configMaps, key).catch(ignoreNotFound);
     const isOurs = live?.metadata.managedFields?.every(({ manager }) => manager === managerName);
