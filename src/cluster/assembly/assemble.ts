@@ -214,6 +214,8 @@ export function assembleCluster<Program, H extends Host<Program>>(
       conductor.stopAt(undefined);
       conductor.resume();
       for (const name of [...faults.troubles.keys()]) faults.setTrouble(name, {});
+      // Two Docker nodes can be linked again only while both run.
+      for (const { a, b } of [...faults.cuts]) faults.heal(a, b);
       for (const { name, role } of processes().toReversed()) {
         // An etcd leader would wait to hand over to members that are stopping too.
         if (role !== 'etcd') await table.run(name)?.stop();
