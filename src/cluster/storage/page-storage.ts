@@ -61,13 +61,16 @@ export class PageStorage implements ClusterStorage {
   }
 
   move(endpoints?: readonly string[], takeUp?: ConfirmExistingData): Promise<void> {
-    return this.#track(
-      import('./etcd/external-etcd.ts').then(({ moveEtcd }) => moveEtcd(this.#cluster, endpoints, takeUp)),
-    );
+    return this.#track(this.#loadExternalEtcd().then(({ moveEtcd }) => moveEtcd(this.#cluster, endpoints, takeUp)));
   }
 
   forsake(): Promise<void> {
-    return this.#track(import('./etcd/external-etcd.ts').then(({ abandonEtcd }) => abandonEtcd(this.#cluster)));
+    return this.#track(this.#loadExternalEtcd().then(({ abandonEtcd }) => abandonEtcd(this.#cluster)));
+  }
+
+  async #loadExternalEtcd() {
+    if (this.#cluster.dockerLink) throw new Error('the cluster of drydock up cannot use an external etcd');
+    return import('./etcd/external-etcd.ts');
   }
 
   #track(work: Promise<void>): Promise<void> {
