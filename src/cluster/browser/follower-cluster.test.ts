@@ -2,6 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
 import { FakeCluster } from '../../ui/testing/fake-cluster.ts';
 import { defaultClusterConfig } from '../config/config.ts';
+import { paths } from '../link/protocol.ts';
 import { FollowerCluster } from './follower-cluster.ts';
 import { shareCluster } from './share-cluster.ts';
 
@@ -45,6 +46,22 @@ test('a follower opened early sees the cluster once it starts, read-only', async
   await expect.poll(() => seen.processes(), patiently).toEqual(cluster.processes());
   expect((await seen.fetch('/api/v1/namespaces/default', { method: 'DELETE' })).status).toBe(403);
   expect(() => seen.faults.kill('etcd-1')).toThrow('is read-only');
+});
+
+test('the leader tab refuses changes, whatever a follower sends', async () => {
+  const { follower, share } = tabs();
+  const { cluster } = share();
+  const debugRaft = vi.fn(async () => undefined);
+  Object.assign(cluster, { debugRaft });
+  const seen = follower();
+  const post = (path: string, body = {}) => seen.fetch(path, { method: 'POST', body: JSON.stringify(body) });
+  for (const name of ['kill', 'pause', 'setRate', 'runProgram'])
+    expect(await (await post(paths.call, { name, args: ['etcd-1'] })).json()).toEqual({
+      error: `this viewer cannot call ${name}`,
+    });
+  for (const path of [paths.etcd, paths.node, paths.program]) expect((await post(path)).status).toBe(403);
+  await seen.debugRaft('etcd-1', { hold: true, summarize: [1] });
+  expect(debugRaft.mock.calls).toEqual([['etcd-1', { summarize: [1] }]]);
 });
 
 test('the leader tab counts visible followers and shares its clock', async () => {
