@@ -279,6 +279,8 @@ export interface Cluster {
   readonly conductor: ConductorControls;
   readonly clock: ClusterClock;
   readonly faults: Faults;
+  /** Set if `processes()`, `faults` and `clock` lag behind calls. Resolves when they show the calls made so far. */
+  sync?(): Promise<void>;
 
   /** A shell on a Linux node itself. Rejects on hollow nodes. */
   nodeShell(node: string, size: { columns: number; rows: number }): Promise<TerminalSession>;

@@ -1,7 +1,7 @@
 // Gives viewers control of a cluster (see serve-cluster.ts).
 //
-// Invariants: a viewer's breakpoints and held Raft messages end when it leaves; a cluster without viewers runs in real
-// time. Its faults and programs stay.
+// Invariants: a viewer's breakpoints end when it leaves, and its hold on Raft messages also when a pause ends; a cluster
+// without viewers runs in real time. Its faults and programs stay.
 
 import type { Clock } from '../../env/clock.ts';
 import type { Cluster, UserPrograms } from '../cluster.ts';
@@ -40,6 +40,13 @@ export class ClusterControl {
     const visitors = this.#visitors;
     const gates = this.#conductor.join((notice) => updates.notify(notice));
     const holdingMembers = new Set<string>();
+    const releaseMembers = () => {
+      // A member that has stopped holds no messages.
+      for (const member of holdingMembers) cluster.debugRaft?.(member, { hold: false }).catch(() => {});
+      holdingMembers.clear();
+    };
+    let wasPaused = false;
+    let syncId = 0;
     let conductorCalls = 0;
     const counted =
       <Args extends unknown[]>(call: (...args: Args) => void) =>
@@ -57,16 +64,21 @@ export class ClusterControl {
     }));
     updates.share('programs', () => programs?.all() ?? []);
     updates.share('visitors', () => visitors?.all ?? []);
+    updates.share('syncId', () => syncId);
     const subscriptions = [
-      conductor.subscribe(() => updates.send('conductor')),
+      conductor.subscribe(({ paused }) => {
+        // This viewer may be suspended, and etcd would have no quorum until it woke up.
+        if (wasPaused && !paused) releaseMembers();
+        wasPaused = paused;
+        updates.send('conductor');
+      }),
       programs?.subscribe(() => updates.send('programs')),
       visitors?.subscribe(() => updates.send('visitors')),
     ];
     this.viewers++;
     signal.addEventListener('abort', () => {
       for (const unsubscribe of subscriptions) unsubscribe?.();
-      // A member that has stopped holds no messages.
-      for (const member of holdingMembers) cluster.debugRaft?.(member, { hold: false }).catch(() => {});
+      releaseMembers();
       gates.leave();
       this.viewers--;
       if (this.viewers === 0 && clock.rate !== 1) clock.setRate(1);
@@ -81,6 +93,10 @@ export class ClusterControl {
         if (request.hold) holdingMembers.add(member);
         else if (request.hold === false) holdingMembers.delete(member);
         return cluster.debugRaft?.(member, request);
+      },
+      sync(id) {
+        syncId = id;
+        updates.send('syncId', 'processes', 'faults', 'clock');
       },
       pendingWork: async () => cluster.pendingWork?.() ?? [],
       setRate: (rate) => clock.setRate(rate),

@@ -176,6 +176,53 @@ test("a viewer's own gates and held Raft messages are released when it leaves", 
   expect(debugRaft).toHaveBeenLastCalledWith('etcd-2', { hold: false });
 });
 
+test('a breakpoint does not pause the cluster after its viewer has left', async () => {
+  const { cluster, attach, pass, timeouts } = setUp();
+  const [{ cluster: one }, { cluster: two, suspend }] = await Promise.all([attach(), attach()]);
+  one.conductor.stopAt(named('a'));
+  two.conductor.stopAt(named('b'));
+  await Promise.all([roundTrip(one), roundTrip(two)]);
+  suspend();
+  let hasPassed = false;
+  void pass('a').then(() => (hasPassed = true));
+  // Only the suspended viewer has yet to answer.
+  await until(() => timeouts.size === 1);
+  await one.stop();
+  await two.stop();
+  await until(() => hasPassed || cluster.conductor.state.paused);
+  expect(cluster.conductor.state.paused).toBe(false);
+});
+
+test("a suspended viewer's held Raft messages are released when another resumes", async () => {
+  const { cluster, attach } = setUp();
+  const debugRaft = vi.fn(async () => undefined);
+  Object.assign(cluster, { debugRaft });
+  const [{ cluster: one, suspend }, { cluster: two }] = await Promise.all([attach(), attach()]);
+  two.conductor.pause();
+  await one.debugRaft('etcd-2', { hold: true });
+  suspend();
+  two.conductor.resume();
+  await roundTrip(two);
+  expect(debugRaft).toHaveBeenLastCalledWith('etcd-2', { hold: false });
+});
+
+test('sync waits until earlier calls show, or the connection is lost', async () => {
+  const { attach } = setUp();
+  const { cluster: viewer, suspend, drop } = await attach();
+  const stateOf = (process: string) => viewer.processes().find(({ name }) => name === process)?.state;
+  viewer.faults.kill('etcd-1');
+  viewer.clock.setRate(2);
+  expect(stateOf('etcd-1')).toBe('running');
+  await viewer.sync?.();
+  expect([stateOf('etcd-1'), viewer.clock.rate]).toEqual(['killed', 2]);
+
+  suspend();
+  const synced = viewer.sync?.();
+  drop();
+  await synced;
+  expect(viewer.isAttached).toBe(false);
+});
+
 test('bad input and failed requests give the errors of a local cluster', async () => {
   const { cluster, attach } = setUp();
   const { cluster: viewer } = await attach();

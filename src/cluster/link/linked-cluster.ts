@@ -44,12 +44,16 @@ export class LinkedCluster implements Cluster {
   readonly fetchEtcd?: NonNullable<Cluster['fetchEtcd']>;
   readonly fetchNode?: NonNullable<Cluster['fetchNode']>;
   readonly pendingWork?: NonNullable<Cluster['pendingWork']>;
+  readonly sync?: NonNullable<Cluster['sync']>;
   readonly nodeShell: Cluster['nodeShell'] = () => Promise.reject(new Error(readOnlyMessage));
   readonly #connection: ClusterConnection;
   readonly #conductor: LinkedConductor;
   readonly #onChange: () => void;
   readonly #onProcesses = new Set<(processes: readonly ProcessStatus[]) => void>();
   readonly #onPrograms = new Set<() => void>();
+  /** Resolves the pending calls of `sync`, by ID. */
+  readonly #syncs = new Map<number, () => void>();
+  #lastSyncId = 0;
   #processes: readonly ProcessStatus[] = [];
   #programs: readonly UserProgram[] = [];
 
@@ -71,6 +75,11 @@ export class LinkedCluster implements Cluster {
       this.fetchNode = sendOn(paths.node);
       this.nodeShell = nodeShellOver(this.fetchNode);
       this.pendingWork = () => connection.call('pendingWork');
+      this.sync = () =>
+        new Promise((resolve) => {
+          connection.send('sync', ++this.#lastSyncId);
+          this.#syncs.set(this.#lastSyncId, resolve);
+        });
       this.programs = {
         all: () => this.#programs,
         subscribe: (callback) => {
@@ -129,7 +138,16 @@ export class LinkedCluster implements Cluster {
     if (!this.readOnly) Object.assign(this.faults, { cuts: [], router: {}, troubles: new Map() });
     for (const subscriber of this.#onProcesses) subscriber(this.#processes);
     this.#conductor.disconnected();
+    this.#resolveSyncs(this.#lastSyncId);
     this.#onChange();
+  }
+
+  #resolveSyncs(lastId: number): void {
+    for (const [id, resolve] of this.#syncs) {
+      if (id > lastId) return;
+      this.#syncs.delete(id);
+      resolve();
+    }
   }
 
   /** Subscribers to processes and events read the other parts, so those are set first. */
@@ -140,6 +158,7 @@ export class LinkedCluster implements Cluster {
     this.visitors = visitors ?? this.visitors;
     this.#processes = processes ?? this.#processes;
     this.#programs = programs ?? this.#programs;
+    this.#resolveSyncs(update.syncId ?? 0);
     for (const notice of update.notices) void this.#conductor.receive(notice);
     this.clock.update(update.now, update.clock);
     internStrings(events);

@@ -46,6 +46,8 @@ export interface SharedParts {
   conductor: { state: ConductorState; calls: number };
   programs: readonly UserProgram[];
   visitors: readonly BridgeClient[];
+  /** The argument of this viewer's last call of `sync`. */
+  syncId: number;
 }
 
 export interface ClusterUpdate extends Partial<SharedParts> {
@@ -82,6 +84,7 @@ export interface Calls
     Required<Pick<Cluster, 'pendingWork'>>,
     Pick<ClusterClock, 'setRate' | 'fastForward'>,
     Pick<Faults, 'kill' | 'start' | 'cut' | 'heal' | 'setTrouble' | 'setRequests' | 'setRouter'> {
+  sync(id: number): void;
   runProgram(name: string, source: string): void;
   stopProgram(name: string): void;
 }

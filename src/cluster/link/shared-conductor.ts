@@ -119,8 +119,10 @@ export class SharedConductor {
   #anyViewer(condition: Condition, otherwise: boolean): GateCondition | undefined {
     if (![...this.#viewers].some(({ defined }) => defined.has(condition))) return undefined;
     return async (event) => {
-      const results = await Promise.all([...this.#viewers].map((viewer) => viewer.evaluate(condition, event)));
-      const answers = results.filter((result) => result !== undefined);
+      const asked = [...this.#viewers];
+      const results = await Promise.all(asked.map((viewer) => viewer.evaluate(condition, event)));
+      // A viewer may have left while another was awaited. Nobody might be there to end its breakpoint's pause.
+      const answers = results.filter((result, i) => result !== undefined && this.#viewers.has(asked[i]!));
       return answers.length > 0 ? answers.includes(true) : otherwise;
     };
   }

@@ -60,9 +60,9 @@ export function clusterTool(root: ToolCommand, errorPrefix: string): ShellComman
   return Object.assign(program, { tree });
 }
 
-export const refusal = (use: string, reason: string): ToolCommand => ({
+export const refusal = (use: string, reason: string | ((run: CommandContext) => string)): ToolCommand => ({
   use,
   short: 'Not supported; says what to do instead',
   lenient: true,
-  action: () => Promise.reject(new Error(reason)),
+  action: ({ run }) => Promise.reject(new Error(typeof reason === 'string' ? reason : reason(run))),
 });

@@ -3,7 +3,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { openTerminal } from '../../../../test/integration/support/terminal.ts';
 import { type Time, virtualTime } from '../../../../test/integration/support/time.ts';
-import type { Cluster } from '../../../cluster/cluster.ts';
+import type { Cluster, ProcessStatus } from '../../../cluster/cluster.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
 import { fullName } from '../../../cri/image-reference.ts';
 import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
@@ -127,6 +127,23 @@ test.each([
     stderr: expect.stringContaining(message),
   }),
 );
+
+test('in a viewer, minikube waits for the state that its calls lead to', async () => {
+  let [state, shown]: ProcessStatus['state'][] = ['running', 'running'];
+  const viewer = {
+    ...fakes,
+    dockerLink: {},
+    faults: { ...cluster.faults, kill: () => (state = 'killed'), start: () => (state = 'failed') },
+    processes: () => [{ name: 'node-1', role: 'node', state: shown, runtime: 'docker', message: 'no engine' }],
+    async sync() {
+      shown = state;
+    },
+  } as Cluster;
+  await ok('minikube node stop node-1', viewer);
+  expect(shown).toBe('killed');
+  expect((await sh('minikube node start node-1', viewer)).stderr).toContain('node-1 failed to start: no engine');
+  expect((await sh('minikube delete', viewer)).stderr).toContain('drydock down --volumes');
+});
 
 const classes = () => ok('kubectl get storageclass --no-headers');
 const defaults = async () => (await classes()).match(/\S+(?= \(default\))/g);

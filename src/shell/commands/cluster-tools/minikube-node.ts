@@ -6,7 +6,7 @@ import { flagList } from '../../../command/flags.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { nodeNames } from '../ssh/connection.ts';
 import type { Call, ToolCommand } from './cli.ts';
-import { flushDisks, ownCluster, powerOn } from './power.ts';
+import { flushDisks, ownCluster, powerOff, powerOn } from './power.ts';
 
 /** Translates minikube's names by position: minikube, then PROFILE-m02 or m02, and so on. Others are unchanged. */
 export function nodeName({ io }: CommandContext, name: string): string {
@@ -76,7 +76,7 @@ const commands: ToolCommand[] = [
     async action(call) {
       const name = operand(call, 'stop');
       await flushDisks(call.run, name);
-      ownCluster(call.run).faults.kill(name);
+      await powerOff(call.run, [name]);
       return `Successfully stopped node ${name}`;
     },
   },

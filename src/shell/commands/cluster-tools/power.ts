@@ -42,11 +42,20 @@ async function waitFor(run: CommandContext, what: string, isDone: () => boolean 
   }
 }
 
+/** Resolves once the next command sees that the processes have stopped. */
+export async function powerOff(run: CommandContext, names: string[]): Promise<void> {
+  const cluster = ownCluster(run);
+  for (const name of names) cluster.faults.kill(name);
+  await cluster.sync?.();
+}
+
 /** Resolves once the processes run, so that the next command can use them. */
 export async function powerOn(run: CommandContext, names: string[]): Promise<void> {
   const inState = (wanted: ProcessStatus['state']) =>
     ownProcesses(run).filter(({ name, state }) => names.includes(name) && state === wanted);
-  for (const name of names) ownCluster(run).faults.start(name);
+  const cluster = ownCluster(run);
+  for (const name of names) cluster.faults.start(name);
+  await cluster.sync?.();
   await waitFor(run, names.join(', '), () => inState('starting').length === 0);
   const [failed] = inState('failed');
   if (failed) throw new Error(`${failed.name} failed to start: ${failed.message}`);
@@ -75,15 +84,16 @@ export const stopCommand = (start: string): ToolCommand => ({
   lenient: true,
   async action({ run, ignored }) {
     if (ignored.some((flag) => flag.includes('schedule'))) throw new Error('a stop cannot be scheduled here');
-    const { faults } = ownCluster(run);
     const processes = ownProcesses(run).toReversed();
     await Promise.all(processes.filter(({ role }) => role === 'node').map(({ name }) => flushDisks(run, name)));
-    for (const { name } of processes) faults.kill(name);
+    const names = processes.map(({ name }) => name);
+    await powerOff(run, names);
     return `Stopped the cluster. Its objects, persistent volumes and images are kept. To start it again: ${start}`;
   },
 });
 
-export const deleteCommand = refusal(
-  'delete',
-  'The cluster runs in this page, and was not deleted. "Start over with an empty cluster" is in Help, the question mark at the top.',
+export const deleteCommand = refusal('delete', ({ io }) =>
+  io.cluster?.dockerLink
+    ? "The cluster was not deleted. To delete it, run drydock down --volumes in your computer's terminal."
+    : 'The cluster runs in this page, and was not deleted. "Start over with an empty cluster" is in Help, the question mark at the top.',
 );
