@@ -9,7 +9,6 @@ import { MemoryStore } from '../../cluster/in-process/memory-store.ts';
 import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { LinkedCluster } from '../../cluster/link/linked-cluster.ts';
 import { realClock, ScaledClock } from '../../env/scaled-clock.ts';
-import { deferred } from '../../lib/async/deferred.ts';
 import { HttpClientLink } from '../../lib/http/http-link.ts';
 import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
 import { localExtenderHost } from '../../scheduler/config/local-extender.ts';
@@ -34,7 +33,7 @@ async function setUp(migration?: UpEndpointOptions['migration']) {
     routes: [(request) => endpoint.route(request)],
     upgrade: (...args) => endpoint.upgrade(...args),
   });
-  const started = deferred<ProgramsCluster>();
+  const started = Promise.withResolvers<ProgramsCluster>();
   const endpoint: UpEndpoint = new UpEndpoint({
     id,
     keys: await Keys.open(join(folder, 'keys.json'), clock.now()),

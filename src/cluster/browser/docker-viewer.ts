@@ -4,7 +4,6 @@
 // Invariant: the sandbox's disks are never written. They may hold the objects of a cluster from release 0.7.
 
 import { realClock } from '../../env/scaled-clock.ts';
-import { deferred } from '../../lib/async/deferred.ts';
 import type { Cluster, NodePool } from '../cluster.ts';
 import { shareableConfig } from '../config/config.ts';
 import { LinkedCluster, type LinkedClusterOptions } from '../link/linked-cluster.ts';
@@ -31,7 +30,7 @@ class DockerViewer extends LinkedCluster {
 
 /** Resolves once it has attached to the cluster with this ID. Until then, `dockerLink` has the reason. */
 export function viewDockerCluster(id: string): Promise<Cluster> {
-  const { promise: attached, resolve } = deferred<Cluster>();
+  const { promise: attached, resolve } = Promise.withResolvers<Cluster>();
   const options: LinkedClusterOptions = {
     config: { ...storedConfig(readSetting), name: currentSandbox.id },
     connect: (signal) => dockerLink.connect(id, signal),

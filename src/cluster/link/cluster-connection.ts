@@ -4,7 +4,6 @@
 // because a tab that is still starting would lose it.
 
 import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
-import { deferred } from '../../lib/async/deferred.ts';
 import { linesOf } from '../../lib/async/lines.ts';
 import { HttpClientLink } from '../../lib/http/http-link.ts';
 import type { Link } from '../../lib/http/link.ts';
@@ -43,7 +42,7 @@ export class ClusterConnection implements Caller {
   readonly #options: ConnectionOptions;
   readonly #closing = new AbortController();
   #link: HttpClientLink | undefined;
-  #nextLink = deferred<HttpClientLink>();
+  #nextLink = Promise.withResolvers<HttpClientLink>();
   /** The last trace event that was received. */
   #position = { run: '', after: '0' };
 
@@ -119,7 +118,7 @@ export class ClusterConnection implements Caller {
       close();
       if (this.#link) {
         this.#link = undefined;
-        this.#nextLink = deferred();
+        this.#nextLink = Promise.withResolvers();
         listener.disconnected();
       }
     }

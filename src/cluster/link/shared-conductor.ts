@@ -5,7 +5,6 @@
 // has left holds nothing.
 
 import type { Clock } from '../../env/clock.ts';
-import { deferred } from '../../lib/async/deferred.ts';
 import type { ConductorControls, GateCondition } from '../../trace/conductor.ts';
 import type { UnplacedEvent } from '../../trace/event.ts';
 import type { GateCalls, GateNotice } from './protocol.ts';
@@ -33,7 +32,7 @@ class RemoteConditions {
   async evaluate(condition: Condition, event: UnplacedEvent): Promise<boolean | undefined> {
     if (!this.#isResponsive || !this.defined.has(condition)) return undefined;
     const id = this.#nextId++;
-    const { promise, resolve } = deferred<boolean | undefined>();
+    const { promise, resolve } = Promise.withResolvers<boolean | undefined>();
     this.#pending.set(id, resolve);
     this.#notify({ type: 'question', id, condition, event });
     return promise.finally(this.#clock.after(answerTimeoutMs, () => this.giveUp()));

@@ -5,7 +5,6 @@ import { Readable } from 'node:stream';
 import { apiPath } from '../../../api/paths.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
-import { deferred } from '../../../lib/async/deferred.ts';
 import { attempt } from '../../../lib/errors.ts';
 import { getOrInsert } from '../../../lib/maps.ts';
 import { objectName, type Probe } from './objects.ts';
@@ -13,7 +12,7 @@ import { objectName, type Probe } from './objects.ts';
 const retryMs = 200;
 
 interface Progress {
-  passed: ReturnType<typeof deferred<true>>;
+  passed: PromiseWithResolvers<true>;
   lastError?: string;
 }
 
@@ -54,6 +53,6 @@ export class ProbeLog {
   }
 
   #of({ target }: Pick<Probe, 'target'>): Progress {
-    return getOrInsert(this.#progress, target, () => ({ passed: deferred<true>() }));
+    return getOrInsert(this.#progress, target, () => ({ passed: Promise.withResolvers<true>() }));
   }
 }
