@@ -4,12 +4,11 @@
 //   npm start [-- --port=4173 --host=127.0.0.1 --open --course=../my-course --allow=registry.lan:5000 --registry-mirror=https://mirror.lan --offline --docker=/var/run/docker.sock --etcd-servers=http://10.0.0.5:2379]
 //   npm start -- up [flags], npm start -- down [flags], npm start -- doctor [flags]
 
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bin, ensureDependencies, ensureGenerated, must, root } from './lib/run.mjs';
-import { buildFirstImages, buildRemainingImages, publishImages } from './lib/site-images.mjs';
+import { buildFirstImages, buildImagesInBackground, buildRemainingImages, publishImages } from './lib/site-images.mjs';
 
 const words = process.argv.slice(2);
 
@@ -56,14 +55,13 @@ function fail(error) {
  * command, unless a course may build on them.
  */
 async function buildSiteForUp(hasCourse) {
-  await Promise.all([buildPage(), buildFirstImages()]);
-  publishImages();
+  await buildPage();
   if (hasCourse) {
     console.log(courseWaitMessage);
     await buildRemainingImages();
   } else {
-    const script = join(root, 'scripts', 'lib', 'site-images.mjs');
-    spawn(process.execPath, [script], { cwd: root, detached: true, stdio: 'ignore' }).unref();
+    console.log('updating the bundled images ...');
+    await buildImagesInBackground();
   }
   return join(root, 'dist');
 }

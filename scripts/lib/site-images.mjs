@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { copyTree } from './copy.mjs';
+import { updateImages } from './image-update.mjs';
 import { renameWhenClosed } from './rename.mjs';
 import { root, run } from './run.mjs';
 
@@ -35,5 +36,15 @@ export async function buildRemainingImages() {
   publishImages();
 }
 
-// `npm start -- up` runs this file in the background.
+/** Resolves when the site has the images that need no download. Docker nodes need no node image. */
+export async function buildImagesInBackground() {
+  const { inputsHash } = await import('../build-node-image/inputs.ts');
+  await updateImages([import.meta.filename], {
+    index: join(root, 'dist', 'images', 'index.json'),
+    version: inputsHash(),
+    folder: join(root, 'node_modules', '.cache', 'drydock'),
+    print: (text) => process.stdout.write(text),
+  });
+}
+
 if (import.meta.main) await buildRemainingImages();
