@@ -26,7 +26,9 @@ export async function changeAddons(
       await disableAddons(client, [name]).catch((error) => warn(`${name} stays enabled: ${messageOf(error)}`));
   }
   if (needed.length === 0) return;
-  const missing = (await listAddons(client, needed)).filter(({ enabled }) => !enabled).map(({ addon }) => addon.name);
+  const listed = await listAddons(client, needed).catch(warn);
+  if (!listed) return;
+  const missing = listed.filter(({ enabled }) => !enabled).map(({ addon }) => addon.name);
   if (missing.length > 0) await enableAddons(client, missing).catch(warn);
   await waitForEnabledAddons(wait, after).catch(warn);
 }

@@ -62,16 +62,21 @@ export async function requireConsent(
     isProject
       ? `mounts outside the current folder (${current}) need your consent:`
       : `mounts need your consent, because the current folder (${current}) holds private files:`,
-    ...[...bySource].map(([source, uses]) => {
-      const access = uses.every(({ readOnly }) => readOnly) ? 'read' : 'read, change and delete';
-      return `  any pod could ${access} ${JSON.stringify(source)}, as root`;
-    }),
+    ...[...bySource].map(([source, uses]) => `  any pod could ${describeAccess(source, uses)}`),
   ].join('\n');
   const answer = await terminal.confirm(`These ${request}\nMount them?`);
   if (answer) return;
   if (answer === false) throw new Error('the mounts were declined, and nothing was changed');
   const flags = [...bySource.keys()].map((source) => `--allow-mount=${shellQuote(source)}`);
   throw new Error(`${request}\nTo consent, run this in a terminal, or add: ${flags.join(' ')}`);
+}
+
+function describeAccess(source: string, uses: readonly NodeMount[]): string {
+  const name = JSON.stringify(source);
+  // A read-only mount does not restrict a socket, and courses often mount Docker's.
+  if (attempt(() => lstatSync(source))?.isSocket())
+    return `control the program behind the socket ${name}. With Docker's, it could take over your computer`;
+  return `${uses.every(({ readOnly }) => readOnly) ? 'read' : 'read, change and delete'} ${name}, as root`;
 }
 
 /** Docker would create a missing folder too, but as root. */

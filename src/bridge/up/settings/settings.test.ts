@@ -1,7 +1,10 @@
+import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { needsPosix } from '../../../lib/testing/posix.ts';
 import { defaultSettings, describeSettings, resolveSettings, type SettingsFlags } from './settings.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -85,6 +88,12 @@ test('a terminal asks once for a mount, and again if it becomes writable', async
   expect(terminal.confirm).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`could read "${at('private')}"`));
   terminal.confirm = async () => false;
   await expect(resolve(mount('../private'), stored)).rejects.toThrow('declined');
+});
+
+needsPosix('Unix sockets').test('a read-only mount of a socket is not described as read access', async () => {
+  await using server = createServer().listen(at('private/socket'));
+  await once(server, 'listening');
+  await expect(resolve(mount('../private/socket', true))).rejects.toThrow('control the program behind the socket');
 });
 
 test('a stored mount does not follow a symlink that has replaced it', async () => {
