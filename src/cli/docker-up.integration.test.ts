@@ -107,9 +107,13 @@ skipIf(noEngine).describe('drydock up and down', { timeout: 240_000 }, () => {
   });
 
   test('a second up prints the link, and restarts the control plane only for other settings', async () => {
-    expect(await startNodes()).toContain(`export KUBECONFIG='${user.files.kubeconfig}'`);
+    user.env.DOCKER_HOST = `unix://${join(site, 'other.sock')}`;
+    const first = await startNodes(`--docker=${engine.socketPath}`);
+    expect(first).toContain(`export KUBECONFIG='${user.files.kubeconfig}'`);
     expectPrivateFile(user.files.kubeconfig);
     const { pid, link = '' } = user.files.readRunning()!;
+    const usedPort = user.files.readRunning()?.context?.server.split(':').at(-1);
+    await expectRefusal(`port ${usedPort} is in use`, `--port=${usedPort}`);
     const again = await startNodes();
     expect(again).toContain(`already running, in process ${pid}`);
     expect(again).toContain(link);

@@ -10,6 +10,7 @@ import { userKubeconfig } from '../bridge/site/user-kubeconfig.ts';
 import { buildOf, findRunning, spawnBackground, stopRunning } from '../bridge/up/background.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
 import { planUp, type UpPlan } from '../bridge/up/plan.ts';
+import { isPortInUse } from '../bridge/up/ports.ts';
 import { waitForNodes } from '../bridge/up/readiness.ts';
 import type { Launch } from '../bridge/up/run.ts';
 import { apiOf } from '../bridge/up/running-api.ts';
@@ -34,6 +35,7 @@ import {
 } from './up-messages.ts';
 
 const pollMs = 25;
+const httpPort = 80;
 /** How long a running cluster may take to recover, as after a restart of Docker. */
 const recoveryMs = 30_000;
 
@@ -62,6 +64,9 @@ export async function upFrom(
     throw new Error(
       `the cluster runs in the foreground, in process ${running.pid}. To change it, press Ctrl-C there first`,
     );
+  // A mistake must not stop the running cluster.
+  if (running && flags.port && flags.port !== portOf(running) && (await isPortInUse(flags.port)))
+    throw new Error(`port ${flags.port} is in use: choose another with --port`);
   console.log(describePlan(plan, wanted, files));
   if (flags.dryRun) return console.log('This was a dry run: nothing was changed.');
 
@@ -94,14 +99,18 @@ function wantedBy(flags: UpFlags, plan: UpPlan, files: UpFiles, entry: URL): Wan
   const keptKubeconfig = updateKubeconfig === false ? undefined : previous?.userKubeconfig;
   const userFile = updateKubeconfig ? resolve(userKubeconfig(process.env, files.kubeconfig)) : keptKubeconfig;
   const own = { build: buildOf(entry), isForeground: foreground };
-  return { id, socketPath, isNew, settings, site, userKubeconfig: userFile, port, recover, process: own };
+  const engine = { socketPath, isEngineNamed: flags.socketPath !== undefined || previous?.isEngineNamed };
+  return { id, ...engine, isNew, settings, site, userKubeconfig: userFile, port, recover, process: own };
 }
+
+/** While the objects are in a browser, the stored port is theirs, whichever one is served. */
+const portOf = ({ link }: RunningUp) => (link === undefined ? undefined : Number(new URL(link).port || httpPort));
 
 /** The running process has stored the settings that it was started with. */
 function isAsWanted(running: RunningUp, { previous }: UpPlan, wanted: Wanted): boolean {
   if (running.build !== wanted.process.build || wanted.process.isForeground || !previous) return false;
   if (wanted.recover && running.phase === 'migrating') return false;
-  if (wanted.port && wanted.port !== previous.port) return false;
+  if (wanted.port && wanted.port !== (portOf(running) ?? previous.port)) return false;
   const stored = ['socketPath', 'settings', 'site', 'userKubeconfig'] as const;
   // Through JSON, as the stored values are.
   const asStored: Wanted = JSON.parse(JSON.stringify(wanted));

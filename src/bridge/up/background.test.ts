@@ -1,11 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { findRunning, stopRunning } from './background.ts';
+import { findRunning, spawnBackground, stopRunning } from './background.ts';
 import { lockUpFiles } from './lock.ts';
+import { type Launch, UpRun } from './run.ts';
 import { UpFiles } from './state.ts';
 
 function newFiles(): { state: string; files: UpFiles } {
@@ -62,4 +64,26 @@ test('waits for another command that has the lock', async () => {
   const { files } = newFiles();
   const release = lockUpFiles(files)!;
   expect(await findRunning(files, release)).toBeUndefined();
+});
+
+test('names a lock file that it cannot use', () => {
+  const { files } = newFiles();
+  writeFileSync(files.lock, 'damaged');
+  expect(() => lockUpFiles(files)).toThrow(files.lock);
+});
+
+test('the process finds a state directory that is given as a relative path', async () => {
+  const { state, files } = newFiles();
+  vi.stubEnv('XDG_STATE_HOME', relative('.', state));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const entry = join(state, 'entry.mjs');
+  writeFileSync(entry, 'console.log(process.env.XDG_STATE_HOME)');
+  await once(spawnBackground(files, pathToFileURL(entry), {} as Launch).child, 'exit');
+  expect(readFileSync(files.log, 'utf8')).toBe(`${state}\n`);
+});
+
+test('a new cluster does not replace one that was created after its plan', () => {
+  const { files } = newFiles();
+  files.writeCluster({ id: '0123456789ab', socketPath: '/engine', port: 4173 });
+  expect(() => new UpRun(files, { id: 'ba9876543210', isNew: true } as Launch, vi.fn())).toThrow('in the meantime');
 });

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, renameSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { realNow } from '../../env/scaled-clock.ts';
@@ -19,6 +19,9 @@ const gracePeriodMs = 15_000;
 /** How long a command waits for another `drydock down`, which may be working on a slow engine. */
 const maxWaitMs = 600_000;
 
+/** The process has another working directory, so these must be absolute. */
+const pathVariables = ['XDG_STATE_HOME', 'DOCKER_CONFIG', 'NODE_EXTRA_CA_CERTS', 'TMPDIR'];
+
 /** Changes with every upgrade or rebuild, after which a running process may no longer find its own code. */
 export const buildOf = (entry: URL): string => `${version} ${entry} ${statSync(entry).mtimeMs}`;
 
@@ -28,9 +31,12 @@ export function spawnBackground(files: UpFiles, entry: URL, launch: Launch): { c
   if (sizeOfLog() > maxLogBytes) renameSync(files.log, `${files.log}.1`);
   const offset = sizeOfLog();
   const log = openSync(files.log, 'a', 0o600);
+  const env = { ...process.env };
+  for (const name of pathVariables) if (env[name]) env[name] = resolve(env[name]);
   const child = spawn(process.execPath, [fileURLToPath(entry), 'up-process'], {
     // It must not keep the user's folder in use.
     cwd: dirname(files.log),
+    env,
     detached: true,
     stdio: ['pipe', log, log],
   });

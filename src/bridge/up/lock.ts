@@ -6,6 +6,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { withErrorContext, wrapError } from '../../lib/errors.ts';
 import type { UpFiles } from './state.ts';
 
 /** What `drydock down` sends to the process that has the lock. */
@@ -16,13 +17,13 @@ const sqliteBusy = 5;
 /** Returns a function that releases the lock, or undefined if another process has it. */
 export function lockUpFiles(files: UpFiles): (() => void) | undefined {
   mkdirSync(dirname(files.lock), { recursive: true, mode: 0o700 });
-  const database = new DatabaseSync(files.lock);
+  const database = withErrorContext(files.lock, () => new DatabaseSync(files.lock));
   try {
     database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     database.close();
     if ((error as { errcode?: number }).errcode === sqliteBusy) return undefined;
-    throw error;
+    return wrapError(files.lock)(error);
   }
   // A crashed run leaves the ID of a process that may now be another program.
   rmSync(files.running, { force: true });

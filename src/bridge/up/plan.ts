@@ -15,7 +15,7 @@ import { type ClusterState, clusterLabelOf, type UpFiles } from './state.ts';
 export interface UpRequest {
   /** Applies the command line to the stored settings. */
   resolveSettings(stored: ClusterSettings): Promise<ClusterSettings>;
-  /** Default: the engine that the Docker CLI would use. */
+  /** Default: the engine that was last named, or else the one that the Docker CLI would use. */
   socketPath?: string | undefined;
 }
 
@@ -40,8 +40,8 @@ const defaultNodes = 2;
 
 /** Rejects with the reason and a remedy if the cluster cannot run. */
 export async function planUp(files: UpFiles, request: UpRequest): Promise<UpPlan> {
-  const { socketPath = findEngine() } = request;
   const previous = files.readCluster();
+  const { socketPath = previous?.isEngineNamed ? previous.socketPath : findEngine() } = request;
   const docker = new DockerClient(socketPath);
   const found = await takeInventory(docker, [previous?.id ?? files.owner]);
   if (previous && previous.socketPath !== socketPath && found.clusters.length === 0)

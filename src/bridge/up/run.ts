@@ -46,7 +46,7 @@ import {
 } from './state.ts';
 
 /** What the command has decided, as JSON. */
-export interface Launch extends Pick<ClusterState, 'id' | 'socketPath' | 'userKubeconfig'> {
+export interface Launch extends Pick<ClusterState, 'id' | 'socketPath' | 'isEngineNamed' | 'userKubeconfig'> {
   isNew: boolean;
   settings: ClusterSettings;
   site: SiteSettings;
@@ -84,13 +84,16 @@ export class UpRun {
   #bundledImages: BundledImages | undefined;
   #selfTestRemoved: Promise<void> | undefined;
 
+  /** Throws if the state is another cluster's. The command has no lock while it prompts or builds. */
   constructor(files: UpFiles, launch: Launch, print: (line: string) => void) {
-    const { id, socketPath, settings, site, userKubeconfig } = launch;
+    const { id, socketPath, isEngineNamed, settings, site, userKubeconfig } = launch;
     this.#files = files;
     this.#launch = launch;
     this.#print = print;
     this.#previous = files.readCluster();
-    this.#state = { port: 0, ...this.#previous, id, socketPath, settings, site, userKubeconfig };
+    if (this.#previous && this.#previous.id !== id)
+      throw new Error('another drydock up has created a cluster in the meantime: run this command again');
+    this.#state = { port: 0, ...this.#previous, id, socketPath, isEngineNamed, settings, site, userKubeconfig };
     this.#config = upConfig(this.#state.sandbox ?? clusterLabelOf(id), settings);
     this.#running = { ...launch.process, pid: process.pid, phase: 'starting' };
     this.#publish({});

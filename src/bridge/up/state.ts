@@ -27,6 +27,8 @@ export interface ClusterState {
   id: string;
   /** The engine that has the cluster's nodes and volumes. */
   socketPath: string;
+  /** Whether --docker has named it, so that it applies whichever engine the Docker CLI uses. */
+  isEngineNamed?: boolean | undefined;
   /** The page's port. Browsers store the editor's files per origin. */
   port: number;
   settings?: ClusterSettings;
