@@ -49,7 +49,7 @@ export interface ServeOptions {
 }
 
 /** For a long-lived cluster that pages attach to. It is tuned like a page's own, and keeps history for rewinding. */
-export interface ViewedOptions {
+interface ViewedOptions {
   /** Replaces the configuration that the other options imply. */
   config: ClusterConfig;
   /** Labels its resources on the engine. */
