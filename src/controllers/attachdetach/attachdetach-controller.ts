@@ -55,6 +55,8 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   const unwantedSince = new Map<string, number>();
   /** Attachments whose deletion was requested. The cache may still hold them, and the request may have been lost. */
   const detached = new Set<string>();
+  /** By volume: the last attachment whose creation was requested, until the cache has it. */
+  const requested = new Map<string, string>();
   /** "volume node" pairs for which a Multi-Attach error was reported. */
   const reported = new Set<string>();
 
@@ -83,7 +85,9 @@ export const initAttachDetachController: InitController = ({ env, client, inform
   });
   const onAttachment = (attachment: VolumeAttachment) => {
     const { nodeName, source } = attachment.spec;
-    queue.add(`volume ${source.persistentVolumeName}`, causeOf(attachment));
+    const volumeName = source.persistentVolumeName ?? '';
+    if (requested.get(volumeName) === attachment.metadata.name) requested.delete(volumeName);
+    queue.add(`volume ${volumeName}`, causeOf(attachment));
     queue.add(`node ${nodeName}`, causeOf(attachment));
   };
   attachmentInformer.addHandler({
@@ -159,10 +163,19 @@ export const initAttachDetachController: InitController = ({ env, client, inform
 
   async function attach(volume: PersistentVolume, nodeName: string, context: ReconcileContext): Promise<void> {
     const { driver = '', volumeHandle = '' } = volume.spec.csi ?? {};
+    // Read before any await, so that it agrees with the cache that the caller saw.
+    const earlier = requested.get(volume.metadata.name);
     await context.plan({ subject: referenceTo(volume), intent: { type: 'attach', node: nodeName } });
     const metadata = { name: await attachmentName(volumeHandle, driver, nodeName) };
+    // An attachment to another node may be on its way to the cache. Its arrival queues the volume again.
+    if (earlier && earlier !== metadata.name && !isShareable(volume) && (await exists(earlier, context))) return;
+    requested.set(volume.metadata.name, metadata.name);
     const spec = { attacher: driver, nodeName, source: { persistentVolumeName: volume.metadata.name } };
     await client.create(volumeAttachments, { metadata, spec }, { trace: context.trace }).catch(ignoreAlreadyExists);
+  }
+
+  async function exists(attachmentName: string, { trace }: ReconcileContext): Promise<boolean> {
+    return Boolean(await client.get(volumeAttachments, { name: attachmentName }, { trace }).catch(ignoreNotFound));
   }
 
   /** Resolves with a requeue delay in ms if the volume is still mounted on the node. */

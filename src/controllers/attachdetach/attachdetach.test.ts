@@ -31,8 +31,8 @@ const podUsingVolume = (name: string, nodeName: string): Draft<Pod> => ({
   },
 });
 
-async function start(accessMode = 'ReadWriteOnce') {
-  const cluster = await ControllerCluster.served({ controllers, pods: false });
+async function start(accessMode = 'ReadWriteOnce', given?: ControllerCluster) {
+  const cluster = given ?? (await ControllerCluster.served({ controllers, pods: false }));
   const { client } = cluster;
   for (const name of ['a', 'b']) await cluster.do(client.create(nodes, { metadata: { name }, spec: {} }));
   await cluster.run(2000);
@@ -105,6 +105,29 @@ test.each(['ReadWriteOnce', 'ReadWriteOncePod'])(
     expect((await attached()).inNodeStatus).toEqual(['a']);
   },
 );
+
+test('a volume is attached to one node while the cache lacks its attachment', async () => {
+  const cluster = new ControllerCluster({ controllers, pods: false }, false);
+  let isWatchStalled = false;
+  cluster.simulation.env('kube-apiserver').network.serve('kube-apiserver:6443', async (request) => {
+    const response = await cluster.api.handle(request);
+    if (!/volumeattachments\?.*watch=/.test(request.url)) return response;
+    const stall = new TransformStream({ transform: (chunk, out) => void (isWatchStalled || out.enqueue(chunk)) });
+    return new Response(response.body?.pipeThrough(stall), response);
+  });
+  const { volume, attached } = await start('ReadWriteOnce', cluster);
+  const mergePatch = 'application/merge-patch+json';
+  isWatchStalled = true;
+  for (const node of ['a', 'b']) await cluster.do(cluster.client.create(pods, podUsingVolume(`on-${node}`, node)));
+  await cluster.run(2000);
+  // The update changes the pods' order in the cache, and the next one starts a reconcile.
+  const change = { metadata: { labels: { changed: 'true' } } };
+  await cluster.do(cluster.client.patch(pods, { namespace: 'default', name: 'on-a' }, mergePatch, change));
+  await cluster.run(2000);
+  await cluster.do(cluster.client.patch(persistentVolumes, { name: volume }, mergePatch, change));
+  await cluster.run(2000);
+  expect((await attached()).to).toEqual(['a']);
+});
 
 test('a volume is force-detached from an unhealthy node after six minutes, or at once if it is out of service', async () => {
   const { cluster, unique, attached, report } = await start();
