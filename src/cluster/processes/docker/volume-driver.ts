@@ -2,7 +2,7 @@
 // PersistentVolumes that are assigned to the node's engine. Every node of the engine runs it, and both steps are
 // idempotent.
 // Invariants: a Docker volume is created once, so that a lost one is reported instead of being replaced by an empty
-// one; it is removed only while the API server shows its PV as released, being deleted and with the policy Delete.
+// one; it is removed only if its PV is released, has the policy Delete, and is being deleted or gone.
 
 import type { PersistentVolume } from '../../../api/generated/types.ts';
 import {
@@ -29,10 +29,15 @@ import { VolumeHealth, type VolumeHealthParts } from './volume-health.ts';
 const name = 'docker-volume-driver';
 const healthPeriodMs = 10_000;
 
+const isAt = (volume: PersistentVolume, location: string) =>
+  isBuiltInDriver(volume.spec.csi?.driver) && storageLocationOf(volume) === location;
+
+const hasDockerVolume = ({ metadata }: PersistentVolume) => Boolean(metadata.annotations?.[dockerVolumeAnnotation]);
+
 function nextStep(volume: PersistentVolume, location: string): 'create' | 'remove' | undefined {
-  const { metadata, spec, status } = volume;
-  if (!isBuiltInDriver(spec.csi?.driver) || storageLocationOf(volume) !== location) return undefined;
-  if (!metadata.annotations?.[dockerVolumeAnnotation]) return status?.phase === 'Bound' ? 'create' : undefined;
+  const { metadata, status } = volume;
+  if (!isAt(volume, location)) return undefined;
+  if (!hasDockerVolume(volume)) return status?.phase === 'Bound' ? 'create' : undefined;
   return metadata.deletionTimestamp && isDisposable(volume) ? 'remove' : undefined;
 }
 
@@ -47,10 +52,15 @@ export function startVolumeDriver(
   const recorder = newEventRecorder(env, client, { component: name, host: env.name });
   const informer = new InformerFactory(env, client).of(persistentVolumes);
   const queue = new WorkQueue({ clock: env.clock });
+  /** Disposable PVs that are gone. One that was deleted before it had the annotation may have left its Docker volume. */
+  const abandoned = new Map<string, PersistentVolume>();
 
   async function reconcile(key: string, { trace }: ReconcileContext): Promise<void> {
     // The cache may be old, for example after a partition.
     const volume = await client.get(persistentVolumes, { name: key }).catch(ignoreNotFound);
+    const deleted = abandoned.get(key);
+    if (deleted && !volume) await control.removeDisk(diskNameOf(deleted));
+    if (deleted) abandoned.delete(key);
     const step = volume && nextStep(volume, location);
     if (!volume || !step) return;
     let dockerVolume: string | null = null;
@@ -89,6 +99,11 @@ export function startVolumeDriver(
   informer.addHandler({
     onAddOrUpdate(volume) {
       if (nextStep(volume, location)) queue.add(volume.metadata.name, causeOf(volume));
+    },
+    onDelete(volume) {
+      if (!isAt(volume, location) || hasDockerVolume(volume) || !isDisposable(volume)) return;
+      abandoned.set(volume.metadata.name, volume);
+      queue.add(volume.metadata.name, causeOf(volume));
     },
   });
   void informer.run(stopping.signal);
