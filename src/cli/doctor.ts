@@ -5,7 +5,7 @@ import { checkSupport } from '../bridge/docker/engine/support.ts';
 import { cleanUpSelfTest } from '../bridge/docker/self-test/clean-up.ts';
 import type { CheckResult } from '../bridge/docker/self-test/results.ts';
 import { runSelfTest } from '../bridge/docker/self-test/self-test.ts';
-import { testTemporaryCluster } from '../bridge/docker/self-test/temporary-cluster.ts';
+import { removeTemporaryCluster, testTemporaryCluster } from '../bridge/docker/self-test/temporary-cluster.ts';
 import { describeResult } from '../bridge/docker/self-test/words.ts';
 import { findRunning } from '../bridge/up/background.ts';
 import { upConfig } from '../bridge/up/config.ts';
@@ -83,6 +83,8 @@ export async function doctorFrom(flags: Flags, buildImages?: () => Promise<unkno
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
   // The clean-up must also happen after `drydock doctor | head`.
   process.stdout.on('error', () => {});
+  if (up)
+    await removeTemporaryCluster(socketPath, files.dockerLog).catch((error) => report.addFailure('Clean-up', error));
   const test = up ? testRunning(report, up, signal) : testTemporary(report, files, socketPath, signal);
   await test.catch((error) => error === signal.reason || report.addFailure('Cluster', error));
   process.exit(signal.aborted ? interrupted : report.exitCode);

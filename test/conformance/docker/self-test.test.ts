@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { contentsOf, finished, type TestUser, testUser } from '../../../src/bridge/up/testing/up-command.ts';
+import { clusterLabel, labelsOf } from '../../../src/cri/docker/client/labels.ts';
 import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
 import { skipIf } from '../../../src/lib/testing/skip.ts';
 import { KubectlClient, missing, patiently } from './kubectl.ts';
@@ -104,9 +105,12 @@ skipIf(missing).describe('the self-test', { timeout: 400_000 }, () => {
     await ok('cordon node-1 node-2');
     await ok('taint nodes --all course=1:NoSchedule');
     await ok('delete storageclass standard');
+    const leftover = { ...labelsOf('doctor-1', 'node'), [clusterLabel]: 'doctor' };
+    await engine.docker.json('POST', '/volumes/create', { body: { Name: 'drydock-doctor-1', Labels: leftover } });
     const { output, code } = await startDoctor().ended;
     expect(output).toContain('Cluster: the running one, with 2 nodes\nPod: passed\nVolume: unverified');
     expect(code).toBe(2);
+    expect((await contents()).join(), 'what a killed run has left').not.toContain('doctor');
     await untilNoTestIsLeft();
   });
 

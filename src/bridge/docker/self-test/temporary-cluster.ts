@@ -38,18 +38,14 @@ export interface TemporaryClusterOptions {
 /** Rejects if the cluster cannot be started or removed. First removes what a killed run has left. */
 export async function testTemporaryCluster(options: TemporaryClusterOptions): Promise<void> {
   const { socketPath, bundledImages, log, signal, onFindings } = options;
-  const docker = new DockerClient(socketPath, openDockerLog(log, clock)(clusterId));
-  const remove = async () => {
-    const found = await takeInventory(docker, [clusterId], (id) => id);
-    if (found.clusters.length > 0) await removeFromEngine(docker, found, true);
-  };
+  const docker = loggingClient(socketPath, log);
   // The cluster's own lock does not cover the removals.
   const lock = await lockEngine(socketPath, clusterId).catch((cause) => {
     throw new Error('another "drydock doctor" is using the engine: wait for it to end', { cause });
   });
   let api: Headless | undefined;
   try {
-    await remove();
+    await remove(docker);
     api = await startCluster(options);
     const wait = { api, docker, nodeNames, clock, signal };
     const obstacles = await waitForNodes(wait, nodeTimeoutMs);
@@ -58,8 +54,22 @@ export async function testTemporaryCluster(options: TemporaryClusterOptions): Pr
     onFindings({ obstacles, results: await runSelfTest({ ...wait, isNew: true, bundledImages }) });
   } finally {
     await api?.stop();
-    await remove().finally(() => lock.release());
+    await remove(docker).finally(() => lock.release());
   }
+}
+
+/** Removes what a killed run has left, since no prune does. Does nothing while another run uses the engine. */
+export async function removeTemporaryCluster(socketPath: string, log: string): Promise<void> {
+  const lock = await lockEngine(socketPath, clusterId).catch(() => undefined);
+  if (lock) await remove(loggingClient(socketPath, log)).finally(() => lock.release());
+}
+
+const loggingClient = (socketPath: string, log: string) =>
+  new DockerClient(socketPath, openDockerLog(log, clock)(clusterId));
+
+async function remove(docker: DockerClient): Promise<void> {
+  const found = await takeInventory(docker, [clusterId], (id) => id);
+  if (found.clusters.length > 0) await removeFromEngine(docker, found, true);
 }
 
 const startCluster = ({ socketPath, bundledImages, log }: TemporaryClusterOptions) =>
