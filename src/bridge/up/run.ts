@@ -224,13 +224,13 @@ export class UpRun {
     for (const warning of await waitUntilReady(wait)) this.#print(warning);
     const { isNew } = this.#launch;
     const results = await runSelfTest({ ...wait, isNew, bundledImages: this.#bundledImages });
-    const addonWait = { cluster: this.#cluster!, clock: this.#clock, signal };
-    await changeAddons(addonWait, this.#previous?.settings?.addons ?? [], this.#launch.settings.addons, this.#print);
-    signal.throwIfAborted();
     this.#print(describeSelfTest(results));
     // A cluster that has been used starts in any case, so that its objects and data can be reached.
     if (isNew && hasFailed(results))
       throw new Error(`the self-test has failed. For a bug report, run: ${commandLine('doctor')}`);
+    const addonWait = { cluster: this.#cluster!, clock: this.#clock, signal };
+    await changeAddons(addonWait, this.#previous?.settings?.addons ?? [], this.#launch.settings.addons, this.#print);
+    signal.throwIfAborted();
     this.#publish({ phase: 'ready', isShown: this.#page!.endpoint.viewers > 0 });
     this.#selfTestRemoved = cleanUpSelfTest(wait.api, this.#clock);
   }
