@@ -16,6 +16,8 @@ function node(
     memory?: number;
     processes?: number;
     root?: number;
+    /** What the runtime reports for the writable layer. */
+    layer?: number | Error;
     cache?: number;
     spec?: object;
     annotations?: object;
@@ -61,6 +63,11 @@ function node(
           state: finished.has(name) ? 'exited' : 'running',
           labels: { [containerNameLabel]: 'main', [podUidLabel]: name },
         })) as never,
+      async writableLayerBytes(id) {
+        const { layer = 0 } = pods.find(({ name }) => name === id) ?? {};
+        if (layer instanceof Error) throw layer;
+        return layer * Mi;
+      },
       removeContainer: async (id) => {
         free += sizes.get(`/root/${id}`) ?? 0;
       },
@@ -121,6 +128,16 @@ test('evicts pods that exceed an emptyDir, container or pod storage limit', asyn
     ['sum', 'Pod ephemeral local storage usage exceeds the total limit of containers 10Mi. '],
   ]);
   expect(measured.flat()).not.toContain('/root/free');
+});
+
+test('a writable layer that cannot be measured does not protect other pods', async () => {
+  const spec = { containers: [{ name: 'main', resources: { limits: { 'ephemeral-storage': '10Mi' } } }] };
+  const { manager, killed } = node([
+    { name: 'unknown', layer: new Error('snapshot does not exist'), spec },
+    { name: 'large', layer: 11, spec },
+  ]);
+  await manager.synchronize();
+  expect([...killed.keys()]).toEqual(['large']);
 });
 
 test('disk pressure evicts the pod furthest over its request, and stops if that reclaims enough', async () => {

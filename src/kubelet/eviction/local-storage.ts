@@ -70,7 +70,8 @@ export async function measureStorage(
       total += size;
     }
     for (const { containerId, name } of stats.filter(({ podUid }) => podUid === metadata.uid)) {
-      const size = (await runtime.writableLayerBytes?.(containerId)) ?? 0;
+      // One container that cannot be measured must not stop the eviction of others.
+      const size = (await runtime.writableLayerBytes?.(containerId).catch(() => 0)) ?? 0;
       sums.containers.set(name, (sums.containers.get(name) ?? 0) + size);
       total += size;
     }
