@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { PrioritySemaphore } from '../../../lib/async/priority-semaphore.ts';
+import { messageOf, wrapError } from '../../../lib/errors.ts';
 import { DockerApiError, type DockerClient, ifExists, untilDone } from '../client/client.ts';
 import { filtersFor, kindLabel, nodeLabel } from '../client/labels.ts';
 import { listVolumes } from '../storage/protected-volumes.ts';
@@ -49,9 +50,10 @@ export async function removeNodeResources(docker: DockerClient, nodeName: string
   for (const { Id } of networks) await ignoreRemoved(docker.json('DELETE', `/networks/${Id}`, untilDone));
   const volumes = await listVolumes(docker, `${nodeLabel}=${nodeName}`);
   const own = volumes.find(({ Labels }) => Labels?.[kindLabel] === 'node');
-  // An engine that cannot start the agent has no such mounts. If any remain, removing the volume fails.
-  if (own) await removeMounts(docker, nodeName, own.Mountpoint).catch(() => {});
-  for (const { Name } of volumes) await removeVolume(docker, Name);
+  // An engine that cannot start the agent has no such mounts. If any remain, removing a volume fails.
+  const failure = own && (await removeMounts(docker, nodeName, own.Mountpoint).catch(messageOf));
+  const explain = failure ? wrapError(`its mounts could not be removed (${failure})`) : undefined;
+  for (const { Name } of volumes) await removeVolume(docker, Name).catch(explain);
 }
 
 export function removeVolume(docker: DockerClient, name: string): Promise<void> {

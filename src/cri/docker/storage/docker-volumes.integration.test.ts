@@ -188,6 +188,19 @@ skipIf(noEngine).describe('the volumes of Docker nodes', { timeout: 180_000 }, (
     expect([await containers(), await volumes()]).toEqual([[], []]);
   });
 
+  test('a removal that fails because of a mount says why that remains, and can be repeated', async () => {
+    const node = await startNode(1);
+    await node.os.volumePath('uid', 'token', { medium: 'Memory' });
+    node.close();
+    const socketPath = await startProxy(async ({ path }) =>
+      path === '/containers/create' ? { status: 500, message: 'no space left on device' } : undefined,
+    );
+    await expect(removeNodeResources(new DockerClient(socketPath), 'node-1')).rejects.toThrow(/no space left.*busy/);
+    await removeNodeResources(engine.docker, 'node-1');
+    expect(engineMounts()).not.toContain('/pods/uid/');
+    expect([await containers(), await volumes()]).toEqual([[], []]);
+  });
+
   // Rancher Desktop refuses a source that the user's distribution lacks. Its older releases mount an empty directory.
   test.each(['refuses', 'replaces'])("pods get their volumes if a proxy %s the engine's paths", async (behaviour) => {
     const socketPath = await startProxy(async (request) => {

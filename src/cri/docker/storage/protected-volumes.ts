@@ -2,7 +2,7 @@
 // first once it has stopped. But every prune skips a volume that has driver options, so ours have one without effect.
 //
 // Options cannot be added later. A volume of an earlier release is created again under its name, while its directory
-// waits in a second volume. Only that directory is renamed, so no file is copied and running pods notice nothing.
+// waits in a second volume. Only that directory is renamed, so no file is copied and every mount stays valid.
 // Invariants: the data is never in a volume that is being removed; an interrupted conversion ends at the next call.
 
 import { DockerApiError, type DockerClient, ifExists, untilDone } from '../client/client.ts';
