@@ -129,16 +129,17 @@ test.each([
 );
 
 test('in a viewer, minikube waits for the state that its calls lead to', async () => {
-  let [state, shown]: ProcessStatus['state'][] = ['running', 'running'];
-  const viewer = {
-    ...fakes,
-    dockerLink: {},
+  let state: ProcessStatus['state'] = 'running';
+  let shown: ProcessStatus['state'] = state;
+  const viewer: Cluster = {
+    ...fake,
+    dockerLink: { state: 'connected', visitors: [], subscribe: () => () => {} },
     faults: { ...cluster.faults, kill: () => (state = 'killed'), start: () => (state = 'failed') },
     processes: () => [{ name: 'node-1', role: 'node', state: shown, runtime: 'docker', message: 'no engine' }],
     async sync() {
       shown = state;
     },
-  } as Cluster;
+  };
   await ok('minikube node stop node-1', viewer);
   expect(shown).toBe('killed');
   expect((await sh('minikube node start node-1', viewer)).stderr).toContain('node-1 failed to start: no engine');
