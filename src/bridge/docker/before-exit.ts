@@ -16,8 +16,7 @@ export function beforeExit(task: () => Promise<unknown>): () => void {
   };
 }
 
-/** A command that handles signals itself must await this before it exits. */
-export async function runExitTasks(): Promise<void> {
+async function runExitTasks(): Promise<void> {
   const done = Promise.allSettled([...tasks].map((task) => task()));
   await new Promise<void>((resolve) => {
     const cancel = realClock.after(timeoutMs, resolve);
