@@ -43,7 +43,8 @@
   {#if linkState === 'connecting'}
     Connecting to the cluster…
   {:else if linkState === 'stopped'}
-    <strong>The cluster is not running.</strong> Run {@render command('drydock up')} to continue.
+    <strong>The cluster is not running.</strong> What the page shows is out of date. Run {@render command('drydock up')} to
+    continue.
   {:else if linkState === 'superseded'}
     <strong>This cluster was deleted.</strong> For the new one, open the link that {@render command('drydock up')} prints.
     A copy of this sandbox has its files, and any objects that this browser still stores. {copyError}
@@ -51,14 +52,14 @@
     <strong>This browser is not authorized.</strong> Each link works once. For a new one, run
     {@render command('drydock up')} again.
   {:else if linkState === 'unmoved'}
-    <strong>This cluster's objects are still in the browser that you used before.</strong> Open the link there, or
-    delete the cluster with {@render command('drydock down --volumes')}.
+    <strong>This cluster's objects are still in the browser that you used before.</strong> Open the link there. If its
+    data is gone, {@render command('drydock up --recover')} starts without them, and keeps the volumes.
   {:else if linkState === 'moving'}
     Moving the cluster's objects from this browser to your computer…
   {:else if linkState === 'move failed'}
     <strong>The cluster's objects could not be moved to your computer:</strong>
-    {dockerLink.problem}. Nothing was changed. To delete the cluster instead, run
-    {@render command('drydock down --volumes')}.
+    {dockerLink.problem}. Nothing was changed. To start without them and keep the volumes, run
+    {@render command('drydock up --recover')}.
   {:else if heldWrite}
     {const { kind, name } = $derived(heldWrite.event.subject ?? { kind: '', name: '' })}
     <strong>The pause holds a request</strong> to change <span translate="no">{kind} {name}</span>. Its client waits

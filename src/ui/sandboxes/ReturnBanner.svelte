@@ -2,7 +2,7 @@
      Also says if the sandbox is disposable. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
-  import { isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
+  import { dockerClusterOf, isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
   import { keepSandbox } from '../../cluster/storage/index.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
@@ -17,8 +17,11 @@
   /** The lesson needs the room, and closing it shows the banner. */
   const isInLesson = $derived(layout.lessonOpen && isLessonSandbox(current));
 
+  /** The Docker cluster's sandbox is never the home sandbox, but it is the own one of a user who came from it. */
+  const dockerOrigin = $derived(sandboxes.all.find((each) => each.id === current.previous && dockerClusterOf(each)));
+
   // Rejects only if the user chooses to stay.
-  const leave = () => leaveFor({ files }, undefined).catch(() => {});
+  const leave = () => leaveFor({ files }, dockerOrigin?.id).catch(() => {});
 </script>
 
 {#if inBar && fitsInBar}

@@ -19,7 +19,7 @@
 
 <script lang="ts">
   import { tick } from 'svelte';
-  import { isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
+  import { dockerClusterOf, isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
   import { isForeign, keepSandbox } from '../../cluster/storage/index.ts';
   import { lessonsBegunIn } from '../../lessons/sandboxes/stored.ts';
   import { counted } from '../common/counted.ts';
@@ -124,7 +124,12 @@
     <p {id}>
       <strong>Delete “<span translate="no" dir="auto">{title}</span>”{isCurrent ? ', which is open now' : ''}?</strong>
       <small class="text-secondary">
-        Its cluster, volumes and files cannot be recovered. {note?.onDelete ?? lessonWarning()}
+        {#if dockerClusterOf(sandbox)}
+          Its files, and any objects that this browser stores, cannot be recovered. The cluster on your Docker stays
+          until you run <code translate="no">drydock down --volumes</code>.
+        {:else}
+          Its cluster, volumes and files cannot be recovered. {note?.onDelete ?? lessonWarning()}
+        {/if}
       </small>
     </p>
     {@render confirmation('Delete', 'danger', actions.remove)}
