@@ -46,6 +46,8 @@ export interface Cluster {
   /** A process's internal status, whose shape is not stable. */
   inspect: (process: string) => Promise<unknown>;
   readonly faults: Faults;
+  /** Set in a tab that views the cluster of `drydock up`. Resolves when it shows the calls made so far. */
+  sync?(): Promise<void>;
   readonly conductor: Conductor;
   readonly clock: Clock;
   readonly trace: Trace;

@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import { defaultPort } from '../bridge/site/bridged-site.ts';
 import { loopback } from '../bridge/site/tab-proxy.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
-import { downSignal, lockUpFiles } from '../bridge/up/lock.ts';
+import { downSignal, lockedExitCode, lockedMessage, lockUpFiles } from '../bridge/up/lock.ts';
 import { type Launch, UpRun } from '../bridge/up/run.ts';
 import { UpFiles } from '../bridge/up/state.ts';
 import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
@@ -41,7 +41,8 @@ export async function runUntilStopped(files: UpFiles, launch: Launch): Promise<n
   process.on('unhandledRejection', (reason) => console.error(new Date(wallNow()).toISOString(), reason));
   try {
     const release = lockUpFiles(files);
-    if (!release) throw new Error('another drydock up or drydock down is in progress: try again in a moment');
+    if (!release && !launch.process.isForeground) process.exit(lockedExitCode);
+    if (!release) throw new Error(lockedMessage);
     const ending = await runCluster(files, launch, stopping.signal).finally(release);
     console.log(describeEnding(ending));
     process.exit(ending.wasReady ? 0 : interrupted);

@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { userKubeconfig } from '../bridge/site/user-kubeconfig.ts';
 import { buildOf, findRunning, spawnBackground, stopRunning } from '../bridge/up/background.ts';
 import { commandLine } from '../bridge/up/command-line.ts';
+import { lockedExitCode, lockedMessage } from '../bridge/up/lock.ts';
 import { planUp, type UpPlan } from '../bridge/up/plan.ts';
 import { isPortInUse } from '../bridge/up/ports.ts';
 import { waitForNodes } from '../bridge/up/readiness.ts';
@@ -147,6 +148,7 @@ function startDetached(files: UpFiles, entry: URL, launch: Launch): Started {
       const log = createReadStream(files.log, { start: offset });
       const output = await text(log);
       offset += log.bytesRead;
+      if (child.exitCode === lockedExitCode) throw new Error(lockedMessage);
       if (output) (child.exitCode === 1 ? process.stderr : process.stdout).write(output);
       if (!isLast) return;
       if (child.signalCode) throw new Error(`the cluster's process was ended by ${child.signalCode}`);

@@ -12,6 +12,10 @@ import type { UpFiles } from './state.ts';
 /** What `drydock down` sends to the process that has the lock. */
 export const downSignal = 'SIGUSR2';
 
+/** The exit code of a detached process that did not get the lock. It prints nothing, because the log is the holder's. */
+export const lockedExitCode = 75;
+export const lockedMessage = 'another drydock up or drydock down is in progress: try again in a moment';
+
 const sqliteBusy = 5;
 
 /** Returns a function that releases the lock, or undefined if another process has it. */

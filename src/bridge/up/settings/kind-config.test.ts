@@ -69,7 +69,7 @@ test.each([
   ['runtimeConfig: {api/all: true}', 'runtimeConfig is ignored'],
   ['containerdConfigPatches: [x]', 'containerdConfigPatches is ignored'],
   ['containerdConfigPatchesJSON6902: [x]', 'containerdConfigPatchesJSON6902 is ignored'],
-  ['networking: {disableDefaultCNI: true}', 'Do not install Calico'],
+  ['networking: {disableDefaultCNI: true}', 'Do not install another'],
   ['networking: {podSubnet: 192.168.0.0/16}', 'it is 10.244.0.0/16'],
   ['networking: {serviceSubnet: 10.11.0.0/16}', 'serviceSubnet is ignored'],
   ['networking: {kubeProxyMode: ipvs}', 'uses nftables'],

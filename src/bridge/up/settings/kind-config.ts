@@ -185,7 +185,7 @@ function reportClusterFields(cluster: KindCluster, report: Report): void {
   if (networking.disableDefaultCNI)
     report.ignore(
       'networking.disableDefaultCNI',
-      'the built-in pod network stays, and enforces NetworkPolicies. Do not install Calico, Cilium or Flannel',
+      'the built-in pod network stays, and enforces NetworkPolicies. Do not install another',
     );
   for (const field of ['podSubnet', 'serviceSubnet'] as const) {
     const actual = defaultClusterConfig.networking[field];

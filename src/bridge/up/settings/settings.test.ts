@@ -66,6 +66,7 @@ test('settings stay until a flag changes or clears them', async () => {
   });
   const cleared = await resolve({ config: '', addons: [], hostAccess: 'denied', publish: {}, mounts: [] }, stored);
   expect(cleared).toEqual(defaultSettings(1));
+  expect(terminal.print).toHaveBeenLastCalledWith(`${at('project/data')} is no longer mounted at /data.`);
   expect(describeSettings(cleared)).toEqual([]);
 });
 

@@ -63,6 +63,9 @@ export async function resolveSettings(
     await requireConsent(mounts, storedMounts, flags.allowedMounts ?? [], terminal);
     createMissingSources(mounts, terminal);
   }
+  for (const { source, target } of storedMounts)
+    if (!mounts.some((mount) => mount.target === target))
+      terminal.print(`${source} is no longer mounted at ${target}.`);
   const hostAccess = flags.hostAccess ?? stored.docker.hostAccess;
   return { nodes, addons: flags.addons ?? stored.addons, docker: { hostAccess, publish, mounts } };
 }
