@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { findRunning, spawnBackground, stopRunning } from './background.ts';
+import { buildOf, findRunning, spawnBackground, stopRunning } from './background.ts';
 import { lockUpFiles } from './lock.ts';
 import { type Launch, UpRun } from './run.ts';
 import { UpFiles } from './state.ts';
@@ -31,6 +31,16 @@ async function startHolder(state: string) {
   await once(child.stdout, 'data');
   return child;
 }
+
+test('a build is told by its code, not by its date', () => {
+  const entry = pathToFileURL(join(newFiles().state, 'drydock.mjs'));
+  writeFileSync(entry, 'first');
+  const first = buildOf(entry);
+  utimesSync(entry, 1, 1);
+  expect(buildOf(entry)).toBe(first);
+  writeFileSync(entry, 'second');
+  expect(buildOf(entry)).not.toBe(first);
+});
 
 test('finds the running process, and none after it was killed', async () => {
   const { state, files } = newFiles();

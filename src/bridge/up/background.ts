@@ -1,7 +1,8 @@
 // Starts, finds and stops the process that runs the cluster of `drydock up`.
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, renameSync, statSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { closeSync, openSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -22,8 +23,11 @@ const maxWaitMs = 600_000;
 /** The process has another working directory, so these must be absolute. */
 const pathVariables = ['XDG_STATE_HOME', 'DOCKER_CONFIG', 'NODE_EXTRA_CA_CERTS', 'TMPDIR'];
 
-/** Changes with every upgrade or rebuild, after which a running process may no longer find its own code. */
-export const buildOf = (entry: URL): string => `${version} ${entry} ${statSync(entry).mtimeMs}`;
+/**
+ * Changes with the code, after which a running process may no longer find its chunks. The entry names them by their
+ * content. Its date would not do, because `npm start` may write the same bundle again.
+ */
+export const buildOf = (entry: URL): string => `${version} ${entry} ${hash('sha256', readFileSync(entry))}`;
 
 /** `entry` is the command's own module. Its output goes to `files.log`, from the returned offset on. */
 export function spawnBackground(files: UpFiles, entry: URL, launch: Launch): { child: ChildProcess; offset: number } {
