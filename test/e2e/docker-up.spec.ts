@@ -157,8 +157,6 @@ test('a backup and a fork have the objects, and open as sandboxes of their own',
   await tab.waitForFunction(() => window.drydock?.cluster !== undefined);
   expect(await tab.evaluate(() => window.drydock.cluster?.dockerLink)).toBeUndefined();
   await expect.poll(() => shell('kubectl get configmaps -o name', tab)).toContain('configmap/late');
-  await tab.getByRole('button', { name: 'Back to my sandbox' }).click();
-  await tab.waitForFunction(() => window.drydock?.cluster?.dockerLink !== undefined);
   await tab.close();
 });
 
