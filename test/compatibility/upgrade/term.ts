@@ -31,7 +31,7 @@ export const fileInventory = `find . -mindepth 1 | sort | while read -r f; do st
 
 /** Also prints the identity of objects. An upgrade may roll add-ons, and adds cluster-info, so it omits those. */
 export const inventory = `${fileInventory} &&
-  kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode |
+  kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers --field-selector=metadata.name!=extension-apiserver-authentication -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode |
   grep -v -e '^coredns-' -e '^cluster-info '`;
 
 /** Starts a paper or practice task. The mode "fast" earns 100%, and any other 75%. */
