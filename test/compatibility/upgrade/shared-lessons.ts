@@ -69,6 +69,7 @@ export const halfFinished: SharedLesson = {
 /** A changed spec has another generation, and a replaced object another UID. An upgrade adds cluster-info. */
 const inventory = `${fileInventory} &&
   kubectl get namespaces,deployments,statefulsets,services,configmaps,secrets,pvc,quota,limitranges -A --no-headers \
+    --field-selector=metadata.name!=extension-apiserver-authentication \
     -o custom-columns=N:.metadata.name,U:.metadata.uid,G:.metadata.generation,D:.metadata.deletionTimestamp |
   grep -v '^cluster-info '`;
 
