@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { formatDuration, parseDuration } from '../lib/go-duration.ts';
 import { duplicate, invalid, notSupported, path, renderError, required, tooLong, tooMany } from './field-error.ts';
 import { humanDuration, shortHumanDuration } from './human-duration.ts';
 import {
@@ -32,7 +33,7 @@ import {
   selectorMatches,
 } from './selection/labels.ts';
 import { ApiError, newConflict, newForbidden, newInvalid, newNotFound, optimisticLockMessage } from './status.ts';
-import { formatDuration, parseDuration, parseTime } from './time.ts';
+import { parseTime } from './time.ts';
 import { scaledValue } from './util/int-or-string.ts';
 
 describe('status', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseDuration } from '../api/time.ts';
+import { parseDuration } from '../lib/go-duration.ts';
 import { array, bool, duration, Flags, int, strings, text } from './flags.ts';
 
 const specs = [

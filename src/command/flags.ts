@@ -1,6 +1,6 @@
 // Declarations of flags, and the typed values of one call.
 
-import { parseDuration } from '../api/time.ts';
+import { parseDuration } from '../lib/go-duration.ts';
 import { CliError } from './errors.ts';
 import { type FlagError, type Syntax, scan } from './scan.ts';
 

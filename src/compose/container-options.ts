@@ -1,6 +1,5 @@
 // Translates a service into the options of the daemon's containers.
 
-import { parseDuration } from '../api/time.ts';
 import { baseImageLabel, officialImage } from '../cri/official-images.ts';
 import { parseRestart } from '../docker/commands/container-flags.ts';
 import { parseTmpfs } from '../docker/commands/mount-flags.ts';
@@ -8,6 +7,7 @@ import { type ContainerOptions, isPredefined, type MountOptions, type PublishedP
 import type { ResourceOptions } from '../dockerd/resources.ts';
 import { absolute, isWithin } from '../files/path.ts';
 import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
+import { parseDuration } from '../lib/go-duration.ts';
 import { label } from './labels.ts';
 import type { Project } from './loader/load.ts';
 import { singular } from './loader/references.ts';

@@ -1,9 +1,9 @@
 // Starts containers in the order of their dependencies, and stops them in reverse.
 
-import { parseDuration } from '../api/time.ts';
 import type { Context } from '../docker/client.ts';
 import { startContainer } from '../docker/lifecycle.ts';
 import { type ContainerRecord, isActive } from '../dockerd/api.ts';
+import { parseDuration } from '../lib/go-duration.ts';
 import { replicasOf, serviceOf } from './labels.ts';
 import { withDependencies } from './loader/references.ts';
 import type { Service } from './loader/schema.ts';

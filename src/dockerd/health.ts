@@ -1,6 +1,5 @@
 // Runs a container's health check, in container time like the kubelet's probes. See docs/learning/time.md.
 
-import { nanosecondsPerMs } from '../api/time.ts';
 import type { ContainerClock } from '../cri/container-clock.ts';
 import { ProbeClock } from '../cri/probe-clock.ts';
 import type { ExecResult } from '../cri/runtime.ts';
@@ -8,6 +7,7 @@ import { type Clock, sleep } from '../env/clock.ts';
 import type { HealthConfig } from '../image-store/oci-image.ts';
 import { concat } from '../lib/encoding/bytes.ts';
 import { messageOf } from '../lib/errors.ts';
+import { nanosecondsPerMs } from '../lib/go-duration.ts';
 import type { ContainerRecord, Health } from './api.ts';
 
 interface HealthHost {

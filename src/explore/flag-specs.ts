@@ -1,7 +1,7 @@
 // The flags of `explore`, the same in the terminal and for `drydock explore`. `drydock --help` loads this file.
 
-import { formatDuration } from '../api/time.ts';
 import { array, duration, type FlagSpec, int, strings, text } from '../command/flags.ts';
+import { formatDuration } from '../lib/go-duration.ts';
 import { defaults, faultLimit } from './search.ts';
 
 export const exploreFlags: FlagSpec[] = [

@@ -1,7 +1,7 @@
 // The syntax of the operands of each instruction, as far as it does not depend on variables.
 
-import { parseDurationNanos } from '../api/time.ts';
 import type { HealthConfig } from '../image-store/oci-image.ts';
+import { parseDurationNanos } from '../lib/go-duration.ts';
 import { parseHeredocMarker } from './heredocs.ts';
 import { execForm, flagValues, type Instruction, originsOf, splitKeyword, takesJson } from './instruction.ts';
 import { withHint } from './problems.ts';

@@ -1,10 +1,10 @@
 // The instructions that change only a stage's variables and its image's configuration.
 // Each returns its entry in the image's history, in BuildKit's format. None takes longer as the configuration grows.
 
-import { formatDuration, nanosecondsPerMs } from '../api/time.ts';
 import { linuxSignals } from '../api/validation/pods/signals.ts';
 import type { DockerConfig, HealthConfig } from '../image-store/oci-image.ts';
 import { compareStrings } from '../lib/compare-strings.ts';
+import { formatDuration, nanosecondsPerMs } from '../lib/go-duration.ts';
 import { quote } from '../lib/go-template/format.ts';
 import { expand, type Scope } from './expand.ts';
 import type { Instruction } from './instruction.ts';

@@ -1,8 +1,8 @@
 // The context of every command: the client, discovery, the effective namespace and the output streams.
 
-import { parseDuration } from '../api/time.ts';
 import { CliError, PlainError } from '../command/errors.ts';
 import { array, bool, duration, type FlagSpec, type Flags, int, strings, text } from '../command/flags.ts';
+import { parseDuration } from '../lib/go-duration.ts';
 import { authorizationOf, isOwnUser } from './credentials.ts';
 import type { KubectlIo } from './io.ts';
 import { contextOf, type KubeconfigStore, type KubeconfigUser } from './kubeconfig.ts';

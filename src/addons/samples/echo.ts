@@ -1,8 +1,8 @@
 // A stand-in for Gateway API's echo-basic: it describes each request, and the pod that received it, in JSON.
 
-import { parseDuration } from '../../api/time.ts';
 import type { ContainerHost } from '../../cri/hosted-container.ts';
 import { sleep } from '../../env/clock.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import { forEachChunk, isStream } from '../../lib/http/body.ts';
 import { HttpHeaders, type HttpResponse, jsonResponse, pathOf, queryOf, textResponse } from '../../lib/http/message.ts';
 import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';

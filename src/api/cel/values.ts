@@ -4,7 +4,7 @@
 // lazily.
 
 import { deepEqual } from '../../lib/deep-equal.ts';
-import { parseDurationNanos } from '../time.ts';
+import { parseDurationNanos } from '../../lib/go-duration.ts';
 import { clampToInt64, isInt64 } from '../util/int64.ts';
 
 export type Value =

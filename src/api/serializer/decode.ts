@@ -5,11 +5,12 @@
 // Invariants: the result shares no structure with the input except under fields that hold any JSON; its keys are the
 // schema's, so no input can reach a prototype; `apiVersion` and `kind` are kept as given.
 
+import { formatDuration, parseDuration } from '../../lib/go-duration.ts';
 import { isObject } from '../../lib/is-object.ts';
 import { canonicalQuantity, inThousandths, QuantityError } from '../quantity.ts';
 import { type FieldSchema, findType, type Scalar, type Shape, type TypeSchema, typeSchema } from '../schema/schema.ts';
 import { newBadRequest, quote } from '../status.ts';
-import { formatDuration, formatMicroTime, formatTime, parseDuration, parseTime, parseTimeError } from '../time.ts';
+import { formatMicroTime, formatTime, parseTime, parseTimeError } from '../time.ts';
 import { tryFastParse } from './json-fast-path.ts';
 import { formatJsonPath, JsonSyntaxError, parseJson } from './json-text.ts';
 

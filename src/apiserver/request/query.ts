@@ -1,8 +1,8 @@
 // Values of query parameters as upstream reads them (apimachinery/pkg/runtime/conversion.go).
 
 import { newBadRequest } from '../../api/status.ts';
-import { parseDuration } from '../../api/time.ts';
 import { parseInt64 } from '../../api/util/int64.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 
 /** Any value but "0" and "false" is true, even an empty one. An absent parameter is false. */
 export function isTrue(query: URLSearchParams, name: string): boolean {

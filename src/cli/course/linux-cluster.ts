@@ -16,6 +16,7 @@ import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
 import { onAbort } from '../../lib/async/on-abort.ts';
 import { fileServer } from '../../machine/file-server/address.ts';
 import { startFileServer } from '../../machine/file-server/server.ts';
+import { nodePackages } from '../../package-managers/node-packages.ts';
 
 const pollMs = 250;
 
@@ -33,7 +34,7 @@ export async function startLinuxCluster(
   const disks = createMemoryDisks();
   const blobs = disks.open('images');
   const fetch = typeof assets === 'string' ? outboundFetchVia(assets, 'packages') : undefined;
-  const packages = { cache: disks.open('packages'), fetch };
+  const packages = nodePackages({ cache: disks.open('packages'), fetch });
   const nodes = nodeProcess(async (env, plan, node, progress, { killed }) => {
     const machine = await linuxMachine(env, plan, node, { assets, blobs, packages, progress, ...options });
     // There is no worker whose termination would end the emulator.

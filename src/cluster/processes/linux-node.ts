@@ -9,6 +9,7 @@ import { loadModule } from '../../env/load-module.ts';
 import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
 import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
+import { nodePackages } from '../../package-managers/node-packages.ts';
 import { allNodes } from '../config/config.ts';
 import { advertiseAddress, apiServerNames, type ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
@@ -33,11 +34,11 @@ export const startLinuxNode = nodeProcess(async (env, plan, node, progress, { op
     ...(emulatorPort ? { createEmulator: remoteEmulator(() => emulatorPort), deferPages: true } : {}),
     blobs: openIndexedDbDisk(imageDiskOf(plan.config.name)),
     bundledBlobs: openIndexedDbDisk((plan.sitePrefix ?? '') + layerDisk),
-    packages: {
+    packages: nodePackages({
       fetch: plan.isolated ? undefined : outboundFetchVia(plan.assets, 'packages'),
       cache: openIndexedDbDisk((plan.sitePrefix ?? '') + packageDisk),
       onContact: (registry) => reportDownload({ registry }),
-    },
+    }),
   });
 });
 

@@ -1,7 +1,7 @@
 // The rules for numbers, booleans, sizes, durations and paths. Each may also be a string, as interpolation yields.
 
-import { formatDuration, parseDuration } from '../../api/time.ts';
 import { absolute, home } from '../../files/path.ts';
+import { formatDuration, parseDuration } from '../../lib/go-duration.ts';
 import { DeferredError, fail, failSchema, type Rule, scalar, text } from './rules.ts';
 import { decimalNumber } from './scalars.ts';
 

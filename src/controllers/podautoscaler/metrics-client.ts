@@ -4,10 +4,11 @@
 import type { LabelSelector, V2CrossVersionObjectReference } from '../../api/generated/types.ts';
 import { quantityMilliValue } from '../../api/quantity.ts';
 import { formatLabelSelector } from '../../api/selection/labels.ts';
-import { parseDuration, parseTime } from '../../api/time.ts';
+import { parseTime } from '../../api/time.ts';
 import { discoverResources, groupResource, isNotFound, type RestClient, resourceForKind } from '../../client/index.ts';
 import type { TraceContext } from '../../env/trace.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 
 export interface PodMetric {
   value: number;

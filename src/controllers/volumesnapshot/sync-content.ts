@@ -4,7 +4,6 @@
 // (src/cri/v86/storage/disks.ts), so the controller waits in order to include all writes made before the request.
 
 import { quantityValue } from '../../api/quantity.ts';
-import { nanosecondsPerMs } from '../../api/time.ts';
 import {
   diskDriver,
   isOnDocker,
@@ -15,6 +14,7 @@ import {
   volumeSnapshotContents,
 } from '../../client/index.ts';
 import { rfc3339, sleep } from '../../env/clock.ts';
+import { nanosecondsPerMs } from '../../lib/go-duration.ts';
 import { type SnapshotStore, withFinalizers } from './store.ts';
 import { contentProtection } from './sync-snapshot.ts';
 

@@ -1,7 +1,6 @@
 // Binds a VolumeSnapshot to its content and mirrors its status. Upstream: external-snapshotter, pkg/common-controller.
 
 import { canonicalQuantity, formatQuantity, quantityOf } from '../../api/quantity.ts';
-import { nanosecondsPerMs } from '../../api/time.ts';
 import {
   type Draft,
   defaultSnapshotClass,
@@ -17,6 +16,7 @@ import {
   volumeSnapshots,
 } from '../../client/index.ts';
 import { rfc3339 } from '../../env/clock.ts';
+import { nanosecondsPerMs } from '../../lib/go-duration.ts';
 import { type SnapshotStore, withFinalizers } from './store.ts';
 
 const domain = 'snapshot.storage.kubernetes.io';

@@ -4,8 +4,8 @@
 // therefore take time to start up and to shut down.
 
 import { runTimeAnnotation, timingAnnotations } from '../../api/helpers/simulated-timing.ts';
-import { parseDuration } from '../../api/time.ts';
 import type { Clock } from '../../env/clock.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import type { ContainerConfig, StartOptions } from '../runtime.ts';
 import { type Container, type ContainerTiming, notifyProbes } from './container.ts';
 import type { Sandbox } from './hosting.ts';

@@ -20,11 +20,10 @@ import { setGuestDate } from '../../machine/time/guest-date.ts';
 import { withHostTimers } from '../../machine/time/host-timers.ts';
 import type { Router } from '../../network/router.ts';
 import { EthernetSwitch } from '../../network/switch.ts';
-import type { PackageSources } from '../../package-managers/host.ts';
 import type { HostedContainers } from '../hosted-container.ts';
 import type { NodeOs } from '../node-os.ts';
 import type { ContainerRuntime } from '../runtime.ts';
-import { PackageAccess } from './containers/package-access.ts';
+import type { PackageAccess, PackageNode } from './containers/package-access.ts';
 import { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { type ApiGatewayOptions, openApiGateway } from './network/api-gateway.ts';
 import type { LocalRegistries, NodeAccess } from './network/local-registry.ts';
@@ -46,8 +45,8 @@ export interface V86NodeOptions {
   egress?: EgressPolicy | undefined;
   /** Reaches image registries. Default: through the server at `assets`, if that is a URL. */
   outboundFetch?: OutboundFetch;
-  /** For the package mirror. */
-  packages?: PackageSources | undefined;
+  /** Starts the services behind apt, npm and pip. */
+  packages(node: PackageNode): PackageAccess;
   /** If omitted, the node finds no registry on its localhost. */
   node?: NodeAccess;
   /** Whether amd64 images may be pulled and run. Default: no. */
@@ -150,7 +149,7 @@ export async function createV86Node(env: Env, options: V86NodeOptions): Promise<
   });
   const { runtimeVersion, agentSeccomp } = image.manifest;
   const podSandboxes = new PodSandboxes(env, machine.agent);
-  const packages = new PackageAccess({ ...options.packages, clock: hostTime, machine, images });
+  const packages = options.packages({ clock: hostTime, machine, images });
   const createRuntime = (sandboxes: PodSandboxes) =>
     new V86Runtime(
       { env, agent: machine.agent, clock: withHostTimers(machine.clock, hostTime), programs: options.programs ?? {} },

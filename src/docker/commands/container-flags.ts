@@ -1,10 +1,10 @@
 // Turns the flags of create, run and exec into the options of a container or a process.
 
-import { nanosecondsPerMs } from '../../api/time.ts';
 import { array, bool, duration, int, text } from '../../command/flags.ts';
 import { allCapabilities } from '../../cri/capabilities.ts';
 import type { ContainerOptions, PublishedPort } from '../../dockerd/api.ts';
 import type { HealthConfig } from '../../image-store/oci-image.ts';
+import { nanosecondsPerMs } from '../../lib/go-duration.ts';
 import { maxPort } from '../../lib/integer-limits.ts';
 import { assignments, type Context } from '../client.ts';
 import { readEnvFiles } from './env-file.ts';

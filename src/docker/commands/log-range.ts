@@ -1,8 +1,9 @@
 // The flags --since and --until, for `docker logs` and Compose alike.
 
-import { parseDurationNanos, parseTime } from '../../api/time.ts';
+import { parseTime } from '../../api/time.ts';
 import { text } from '../../command/flags.ts';
 import type { LogOptions } from '../../dockerd/api.ts';
+import { parseDurationNanos } from '../../lib/go-duration.ts';
 import type { Context } from '../client.ts';
 
 export const logRangeFlags = [

@@ -1,7 +1,7 @@
 // Sprig's date functions and Go's time layouts. The local time zone is UTC.
 
-import { formatDuration, parseDuration } from '../../api/time.ts';
 import type { Clock } from '../../env/clock.ts';
+import { formatDuration, parseDuration } from '../../lib/go-duration.ts';
 import { type Functions, fn } from '../../lib/go-template/function.ts';
 import { Struct, type Value, withMethods } from '../../lib/go-template/value.ts';
 import { toInteger } from './numbers.ts';

@@ -1,9 +1,9 @@
 // Validates the settings of `kubeadm init`, with upstream's errors.
 
 import { isDns1123Subdomain, isWildcardDns1123Subdomain } from '../../api/names.ts';
-import { parseDuration } from '../../api/time.ts';
 import { isIpv6Address, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
 import { joinErrors } from '../../lib/errors.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import { proxyModes } from '../../proxy/backend.ts';
 import type { ClusterConfiguration } from '../files/configuration.ts';
 import { parseToken } from './discovery.ts';

@@ -1,7 +1,6 @@
 // `kubeadm init`: the phases that turn a machine into a cluster's first control-plane node.
 
 import { apiPath } from '../../api/paths.ts';
-import { parseDuration } from '../../api/time.ts';
 import { components, controlPlaneNodes } from '../../cluster/config/config.ts';
 import { parseKubeconfig } from '../../cluster/static-control-plane/flags/kubeconfig.ts';
 import { readTextFile } from '../../cri/node-files.ts';
@@ -16,6 +15,7 @@ import {
 } from '../../kubelet/service/files.ts';
 import { textOfBase64 } from '../../lib/encoding/base64.ts';
 import { toYaml } from '../../lib/encoding/yaml.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import { kubernetesDir, manifestsDir, pkiDir } from '../files/layout.ts';
 import { adminBinding, bootstrapObjects, kubeletConfigObjects } from '../files/objects.ts';
 import { installAddon } from './addons.ts';

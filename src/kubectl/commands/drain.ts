@@ -3,11 +3,11 @@
 import type { Pod } from '../../api/generated/types.ts';
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { apiPath } from '../../api/paths.ts';
-import { formatDuration } from '../../api/time.ts';
 import { CliError, PlainError } from '../../command/errors.ts';
 import { bool, duration, int, text } from '../../command/flags.ts';
 import { sleep } from '../../env/clock.ts';
 import { joinErrors, messageOf } from '../../lib/errors.ts';
+import { formatDuration } from '../../lib/go-duration.ts';
 import type { Command, CommandContext } from '../cli/command.ts';
 import { isNotFound, StatusError, throwAll } from '../cli/errors.ts';
 import { at } from '../object.ts';

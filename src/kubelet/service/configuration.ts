@@ -4,9 +4,9 @@
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { quantityMilliValue, quantityValue, tryParseQuantity } from '../../api/quantity.ts';
 import { parseYaml } from '../../api/serializer/yaml-text.ts';
-import { parseDuration } from '../../api/time.ts';
 import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
 import { withErrorContext, wrapError } from '../../lib/errors.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import { isObject } from '../../lib/is-object.ts';
 import type { KubeletOptions, Log } from '../config.ts';
 import { defaultConfiguration } from './files.ts';

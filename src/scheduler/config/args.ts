@@ -10,8 +10,8 @@ import {
   required,
 } from '../../api/field-error.ts';
 import { isQualifiedName } from '../../api/names.ts';
-import { parseDuration } from '../../api/time.ts';
 import { checkNodeSelector, checkNodeSelectorTerm } from '../../api/validation/node-selector.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import type { PreemptionArgs } from '../plugins/defaultpreemption/index.ts';
 import type { NodeAffinityArgs } from '../plugins/nodeaffinity/index.ts';
 import type { FitArgs, ResourceSpec, ShapePoint } from '../plugins/noderesources/fit.ts';

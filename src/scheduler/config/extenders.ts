@@ -2,7 +2,7 @@
 
 import { type FieldErrorList, forbidden, invalid, path } from '../../api/field-error.ts';
 import { isQualifiedName } from '../../api/names.ts';
-import { parseDuration } from '../../api/time.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 import type { Extender } from './configuration.ts';
 import { localExtenderName, localExtenderUrl } from './local-extender.ts';
 

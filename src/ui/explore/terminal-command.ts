@@ -1,9 +1,9 @@
 // The `explore` command that does the same as the dialog.
 
-import { formatDuration } from '../../api/time.ts';
 import type { Apply, Change, Scenario } from '../../explore/scenario.ts';
 import { defaults } from '../../explore/search.ts';
 import { deepEqual } from '../../lib/deep-equal.ts';
+import { formatDuration } from '../../lib/go-duration.ts';
 import { shellQuote } from '../../lib/shell-quote.ts';
 import { isDefinition, type ManifestFiles } from './manifest-files.ts';
 

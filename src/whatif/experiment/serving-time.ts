@@ -2,7 +2,8 @@
 
 import type { Pod } from '../../api/generated/types.ts';
 import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
-import { parseDuration, parseTime } from '../../api/time.ts';
+import { parseTime } from '../../api/time.ts';
+import { parseDuration } from '../../lib/go-duration.ts';
 
 /** When a pod's containers will have started up. It is up to a second early, because timestamps have whole seconds. */
 export function servingTime({ metadata, status }: Pod): number | undefined {

@@ -5,11 +5,11 @@ import type { CronJob, Job, Pod, PodDisruptionBudget } from '../../api/generated
 import { isPodTerminal } from '../../api/helpers/phase.ts';
 import { runTimeAnnotation } from '../../api/helpers/simulated-timing.ts';
 import { matches } from '../../api/selection/requirement.ts';
-import { formatDuration, parseDuration } from '../../api/time.ts';
 import { parseCron } from '../../api/validation/workloads/cron-schedule.ts';
 import { nextTime } from '../../controllers/cronjob/cron-schedule.ts';
 import { isFinished } from '../../controllers/job/job-controller.ts';
 import { at, type KubeObject } from '../../kubectl/object.ts';
+import { formatDuration, parseDuration } from '../../lib/go-duration.ts';
 import {
   keyOf,
   type NotModelled,

@@ -2,7 +2,7 @@
 // Precedence: a flag, the annotations that the template already has, what was observed, the default.
 
 import { timingAnnotations } from '../../api/helpers/simulated-timing.ts';
-import { formatDuration, parseDuration } from '../../api/time.ts';
+import { formatDuration, parseDuration } from '../../lib/go-duration.ts';
 import type { PodTiming, ScenarioWorkload } from '../scenario.ts';
 import { gatingProbes, longestReadinessDelay, longestSafeStartup } from './probes.ts';
 import type { PodTemplate } from './workloads.ts';

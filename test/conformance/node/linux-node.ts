@@ -13,6 +13,7 @@ import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
 import { startKubelet } from '../../../src/kubelet/index.ts';
 import { fetchPublic } from '../../../src/machine/testing/image.ts';
+import { nodePackages } from '../../../src/package-managers/node-packages.ts';
 
 const server = 'http://kube-apiserver:6443';
 
@@ -41,6 +42,7 @@ export async function startLinuxNode() {
   } = await createV86Node(machine, {
     assets: fetchPublic,
     peers: ['node-1'],
+    packages: nodePackages(),
   });
   const kubelet = await startKubelet(machine, {
     server,

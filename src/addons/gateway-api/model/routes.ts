@@ -1,7 +1,7 @@
 // Translates HTTPRoutes into routes and clusters of the routing model, whatever their parent is.
 
-import { parseDuration } from '../../../api/time.ts';
 import { apiVersionOf, keyOf } from '../../../client/index.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type {
   Backend,

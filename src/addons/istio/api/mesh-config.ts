@@ -2,7 +2,7 @@
 
 import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
 import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import { parseDuration } from '../../../api/time.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { istioNamespace } from './names.ts';
 import type { OutboundTrafficPolicy } from './networking.ts';

@@ -1,7 +1,7 @@
 // Translates the HTTP, TLS and TCP routes of a VirtualService, for sidecars and gateways alike.
 
-import { parseDuration } from '../../../api/time.ts';
 import { textOfBase64 } from '../../../lib/encoding/base64.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import type {
   Backend,
   CorsPolicy,

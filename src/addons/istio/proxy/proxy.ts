@@ -1,8 +1,8 @@
 // Assembles an istio-proxy from the routing engine, the filters and its ports.
 
-import { parseDuration } from '../../../api/time.ts';
 import { sleep } from '../../../env/clock.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { pathOf, textResponse } from '../../../lib/http/message.ts';
 import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
 import type { ConfigResponse } from '../../routing/config-protocol.ts';

@@ -1,10 +1,10 @@
 // Fetches the key sets that RequestAuthentications refer to, so that proxies receive them inline. A failed refresh
 // keeps the previous keys.
 
-import { parseDuration } from '../../../api/time.ts';
 import { parseIp } from '../../../api/util/ip.ts';
 import { sleep, timeoutSignal } from '../../../env/clock.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { discard, readJson } from '../../../lib/http/body.ts';
 import { HttpClient } from '../../../lib/http/client.ts';
 import { isObject } from '../../../lib/is-object.ts';

@@ -1,10 +1,10 @@
 // A proxy's certificate. It is replaced, along with its key, at half of its lifetime on the cluster's clock. While
 // istiod is unreachable the old one stays in use, until peers reject it as expired.
 
-import { parseDuration } from '../../../api/time.ts';
 import { rfc3339, sleep } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import type { KeyPair } from '../../../lib/tls/index.ts';
 import type { SecurityConfig } from '../api/security/config.ts';
 import type { ProxyContext } from '../proxy/hooks.ts';

@@ -1,7 +1,7 @@
 // Validates the autoscaling.knative.dev annotations and merges them with config-autoscaler.
 // Upstream: pkg/apis/autoscaling and pkg/reconciler/autoscaling/resources.
 
-import { formatDuration, parseDuration } from '../../../api/time.ts';
+import { formatDuration, parseDuration } from '../../../lib/go-duration.ts';
 import { maxInt32 } from '../../../lib/integer-limits.ts';
 import {
   type AutoscalerConfig,

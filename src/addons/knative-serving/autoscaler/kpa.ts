@@ -1,10 +1,10 @@
 // Reconciles PodAutoscalers of the KPA class: carries out each RevisionScaler's plan, and maintains its Metric.
 // Upstream: pkg/reconciler/autoscaling/kpa and pkg/reconciler/metric.
 
-import { nanosecondsPerMs } from '../../../api/time.ts';
 import { keyOf, type ReconcileContext } from '../../../client/index.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { onAbort } from '../../../lib/async/on-abort.ts';
+import { nanosecondsPerMs } from '../../../lib/go-duration.ts';
 import { readJson } from '../../../lib/http/body.ts';
 import { HttpClient } from '../../../lib/http/client.ts';
 import { maxInt32 } from '../../../lib/integer-limits.ts';

@@ -4,8 +4,8 @@
 
 import { slowStartDelay } from '../../../api/emulation.ts';
 import type { Pod } from '../../../api/generated/types.ts';
-import { formatDuration, parseDuration } from '../../../api/time.ts';
 import { dateAfter, type Instant } from '../../../lib/async/date-steps.ts';
+import { formatDuration, parseDuration } from '../../../lib/go-duration.ts';
 import type { ScaleDownBlocker } from '../api/autoscaler-report.ts';
 import { conditionOf, failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { annotationKeys } from '../api/names.ts';

@@ -2,7 +2,7 @@
 
 import { isDns1123Label, isDns1123Subdomain } from '../../../api/names.ts';
 import { canonicalQuantity } from '../../../api/quantity.ts';
-import { parseDuration } from '../../../api/time.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { ingressClass } from '../api/names.ts';
 import { imageOf } from '../images.ts';
 import { expandTemplate } from './template.ts';

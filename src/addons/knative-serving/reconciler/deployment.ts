@@ -2,8 +2,8 @@
 
 import type { Container, Deployment, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
 import { decodeTyped } from '../../../api/serializer/decode.ts';
-import { parseDuration } from '../../../api/time.ts';
 import type { Draft } from '../../../client/index.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { probeNames, servingContainer } from '../api/defaults.ts';
 import { annotationKeys, deploymentName, labelKeys } from '../api/names.ts';
 import type { Revision } from '../api/types.ts';

@@ -4,8 +4,8 @@
 import type { ObjectMeta } from '../../../api/generated/types.ts';
 import { isDns1035Label, isDns1123Subdomain, isQualifiedName } from '../../../api/names.ts';
 import { createMergePatch } from '../../../api/patch/index.ts';
-import { parseDuration } from '../../../api/time.ts';
 import { deepEqual } from '../../../lib/deep-equal.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { annotationKeys, ingressClass, labelKeys } from '../api/names.ts';
 import type { Configuration, DomainMapping, KnativeObject, Revision, Route } from '../api/types.ts';
 import { validateAutoscalingAnnotations } from '../autoscaler/annotations.ts';

@@ -1,10 +1,10 @@
 // `fortio load` and `fortio curl`. Each of the load's threads has its own connection.
 
-import { formatDuration } from '../../../api/time.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { timeoutSignal } from '../../../env/clock.ts';
 import { monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { formatDuration } from '../../../lib/go-duration.ts';
 import { readBytes } from '../../../lib/http/body.ts';
 import { sendPaced } from '../../../lib/http/load.ts';
 import { UrlClient } from '../shared/client.ts';

@@ -1,11 +1,11 @@
 // A stand-in for the load testing tool fortio: its subcommands and its echo server.
 
-import { parseDuration } from '../../../api/time.ts';
 import { flagList } from '../../../command/flags.ts';
 import { parseGoFlags, UsageError } from '../../../command/go-flags.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep } from '../../../env/clock.ts';
 import type { Random } from '../../../env/random.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { readBytes } from '../../../lib/http/body.ts';
 import { pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
 import { serveHttp } from '../../../lib/http/server.ts';

@@ -1,8 +1,8 @@
 // The command line of `fortio load` and `fortio curl`.
 
-import { parseDuration } from '../../../api/time.ts';
 import { flagList } from '../../../command/flags.ts';
 import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { HttpHeaders } from '../../../lib/http/message.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 

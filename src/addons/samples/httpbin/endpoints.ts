@@ -1,9 +1,9 @@
 // httpbin's endpoints: they describe the request in JSON, or respond as its path asks.
 
-import { parseDuration } from '../../../api/time.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
 import { sleep } from '../../../env/clock.ts';
 import { type Random, randomInt, randomUuid } from '../../../env/random.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { readText } from '../../../lib/http/body.ts';
 import { type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
 import type { ServerRequest } from '../../../lib/http/server.ts';

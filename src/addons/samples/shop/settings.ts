@@ -1,7 +1,7 @@
 // The shop's environment variables. An invalid value stops the container with a message that names it.
 
-import { parseDuration } from '../../../api/time.ts';
 import type { ContainerHost } from '../../../cri/hosted-container.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 
 export type Settings = ReturnType<typeof readSettings>;

@@ -1,7 +1,7 @@
 // A minimal object store: PUT, GET and DELETE of /BUCKET/KEY, with one access token. It is not compatible with S3.
 
-import { parseDuration } from '../../../api/time.ts';
 import { sleep } from '../../../env/clock.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { HttpError, pathOf, textResponse } from '../../../lib/http/message.ts';
 import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
 import type { Program } from '../../addon.ts';

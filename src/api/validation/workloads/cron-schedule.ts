@@ -1,7 +1,7 @@
 // The cron parser of both validation and the CronJob controller, with the dialect and messages of upstream's
 // (robfig/cron v3: ParseStandard).
 
-import { parseDuration } from '../../time.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { isKnownTimeZone, isSupportedTimeZone } from './time-zone.ts';
 
 interface Field {

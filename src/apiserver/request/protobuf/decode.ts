@@ -5,7 +5,8 @@
 
 import { findType, type Shape, typeSchema } from '../../../api/schema/schema.ts';
 import { newBadRequest } from '../../../api/status.ts';
-import { formatDuration, formatMicroTime, formatTime } from '../../../api/time.ts';
+import { formatMicroTime, formatTime } from '../../../api/time.ts';
+import { formatDuration } from '../../../lib/go-duration.ts';
 import { type Layout, layoutOf, unionOf } from './layout.ts';
 
 type Fields = Record<string, unknown>;

@@ -4,8 +4,9 @@
 
 import { findKind } from '../../../api/resources.ts';
 import { type FieldSchema, findType, type Shape, typeSchema } from '../../../api/schema/schema.ts';
-import { parseDuration, parseTime } from '../../../api/time.ts';
+import { parseTime } from '../../../api/time.ts';
 import { bytesOfBase64 } from '../../../lib/encoding/base64.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { isObject } from '../../../lib/is-object.ts';
 import { type Layout, layoutOf, unionOf } from './layout.ts';
 import { ProtobufWriter } from './writer.ts';

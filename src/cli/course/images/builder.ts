@@ -76,13 +76,14 @@ export function outboundFetch(outside: OutboundRouteOptions, scope: false | 'pac
 
 async function startNode(clock: ScaledClock, blobs: BlobStore, { site, outside, downloads }: BuilderOptions) {
   const { createV86Node } = await import('../../../cri/v86/index.ts');
+  const { nodePackages } = await import('../../../package-managers/node-packages.ts');
   const disks = createMemoryDisks();
   return createV86Node(createNodeEnv(nodeName, { network: new LocalNetwork(), clock, disk: disks.open(nodeName) }), {
     assets: site.fetch,
     blobs,
     peers: [nodeName],
     outboundFetch: outboundFetch(outside, false),
-    packages: { fetch: outboundFetch(outside, 'packages'), cache: downloads ?? disks.open('packages') },
+    packages: nodePackages({ fetch: outboundFetch(outside, 'packages'), cache: downloads ?? disks.open('packages') }),
     canEmulate: async () => true,
   });
 }

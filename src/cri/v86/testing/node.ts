@@ -7,6 +7,7 @@ import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { createMemoryBlocks } from '../../../env/simulated/memory-blocks.ts';
 import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { fetchPublic } from '../../../machine/testing/image.ts';
+import { nodePackages } from '../../../package-managers/node-packages.ts';
 import { createV86Node, type V86NodeOptions } from '../index.ts';
 
 /**
@@ -25,7 +26,12 @@ export async function startTestNodes(
   return Promise.all(
     names.map(async (name, i) => {
       const env = createNodeEnv(name, { network, clock, disk: createMemoryDisks().open(name), blocks });
-      const node = await createV86Node(env, { assets: fetchPublic, peers: names, ...options });
+      const node = await createV86Node(env, {
+        assets: fetchPublic,
+        peers: names,
+        packages: nodePackages(),
+        ...options,
+      });
       await node.os.configureNetwork({
         nodeName: name,
         nodeIp: `172.18.0.${i + 2}`,

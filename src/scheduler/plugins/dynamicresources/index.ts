@@ -4,12 +4,12 @@
 // allocation in flight. A pod is bound only when all its claims are reserved for it.
 
 import type { AllocationResult, Node, Pod, ResourceV1ResourceClaim } from '../../../api/generated/types.ts';
-import { parseDuration } from '../../../api/time.ts';
 import { isReservedFor, keyOf, nodeSelectorMatches } from '../../../client/index.ts';
 import { type Clock, sleep } from '../../../env/clock.ts';
 import type { Random } from '../../../env/random.ts';
 import { instantOf, monotonic } from '../../../lib/async/date-steps.ts';
 import { messageOf } from '../../../lib/errors.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import type { Result } from '../../../lib/result.ts';
 import type { DeviceView } from '../../framework/devices.ts';
 import { type CycleState, maxNodeScore, type Plugin, type Status, skip, unresolvable } from '../../framework/types.ts';

@@ -1,10 +1,10 @@
 // hey's command line.
 
-import { parseDuration } from '../../../api/time.ts';
 import { flagList } from '../../../command/flags.ts';
 import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
 import { base64OfBytes } from '../../../lib/encoding/base64.ts';
 import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { parseDuration } from '../../../lib/go-duration.ts';
 import { HttpHeaders } from '../../../lib/http/message.ts';
 
 const maxWorkers = 1000;
