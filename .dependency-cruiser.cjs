@@ -1,70 +1,34 @@
-// The layers of docs/contributing/architecture.md. A module may import only from lower layers.
+// The layers of docs/contributing/architecture.md. A folder may import only from lower layers.
 
 const { existsSync, readdirSync } = require('node:fs');
 
-const layers = [
-  ['ui', 'cli'],
-  ['lessons', 'bridge'],
-  ['shell', 'manifests'],
-  ['explore'],
-  ['assignments'],
-  ['docker', 'compose', 'kubeadm', 'yq', 'whatif'],
-  ['cluster', 'kubectl', 'helm', 'etcdctl', 'explain'],
-  ['controllers', 'scheduler', 'kubelet', 'proxy', 'addons'],
-  ['dockerd'],
-  ['image-builder'],
-  ['client', 'cri', 'image-store', 'package-managers', 'network', 'machine'],
-  ['apiserver'],
-  ['etcd'],
-  ['command'],
-  ['api', 'trace'],
-  ['files'],
-  ['env'],
-  ['lib'],
-];
-
-// The files directly in src/cri/: the interface, without any runtime.
-const criInterface = 'cri/[^/]+$';
-
-// What else a module may import, as patterns for the path in src/.
-const exceptions = {
-  // The v86 runtime drives a machine, and gives its containers images and a package mirror.
-  cri: ['machine/', 'network/', 'image-store/', 'package-managers/'],
-  'package-managers': ['image-store/'],
-  // It implements the CRI's image service, and unpacks layers for a machine.
-  'image-store': [criInterface, 'machine/'],
-  machine: ['network/'],
-  // The trace selects events by kind.
-  trace: ['api/'],
-  // etcd's container runs etcdctl, and the kubeadm preset starts from the files that `kubeadm init` would write.
-  cluster: ['etcdctl/', 'kubeadm/files/'],
-  // Helm uses kubectl's client and printers.
-  helm: ['kubectl/'],
-  // Compose uses Docker's client.
-  compose: ['docker/'],
-};
-
-// Tests and their helpers may import from any layer, because no shipped code imports them.
-const testCode = '\\.test\\.ts$|/testing/';
-
-const rules = layers.flatMap((modules, index) =>
-  modules.map((name) => {
-    const lowerModules = layers.slice(index + 1).flat();
-    const allowed = [name, ...lowerModules].map((module) => `${module}/`).concat(exceptions[name] ?? []);
-    return {
-      name: `layers-${name}`,
-      severity: 'error',
-      comment: `${name} may import only from lower layers`,
-      from: { path: `^src/${name}/`, pathNot: testCode },
-      to: { path: '^(src|scripts|test)/', pathNot: `^src/(${allowed.join('|')})` },
-    };
-  }),
-);
-
-// The layers inside a folder, highest first. '.' stands for the folder's own files. Type-only and dynamic imports count,
+// The layers inside each folder, highest first. '.' stands for the folder's own files. Type-only and dynamic imports count,
 // so no two subfolders can depend on each other.
-const folderLayers = {
-  ui: [
+const layers = {
+  src: [
+    ['.'],
+    ['ui', 'cli'],
+    ['lessons'],
+    ['shell'],
+    ['experiments'],
+    ['tools'],
+    ['cluster', 'explain'],
+    ['addons', 'package-managers'],
+    ['nodes'],
+    ['kubernetes'],
+    ['base'],
+  ],
+  'src/base': [['command', 'files', 'trace'], ['env'], ['lib']],
+  'src/kubernetes': [
+    ['apiserver', 'controllers', 'scheduler', 'kubelet', 'proxy', 'etcdctl'],
+    ['client', 'cri', 'etcd'],
+    ['api'],
+  ],
+  'src/nodes': [['docker', 'dockerd'], ['v86', 'image-builder'], ['hollow', 'image-store'], ['machine'], ['network']],
+  'src/tools': [['manifests'], ['compose'], ['docker', 'helm', 'kubeadm', 'yq'], ['kubectl']],
+  'src/experiments': [['explore'], ['assignments', 'whatif']],
+  'src/cli': [['.'], ['check'], ['course'], ['bridge']],
+  'src/ui': [
     ['testing'],
     ['figure'],
     ['app', 'manual'],
@@ -80,7 +44,7 @@ const folderLayers = {
     ['common'],
     ['state', 'design'],
   ],
-  'ui/learn': [
+  'src/ui/learn': [
     ['player'],
     ['overview'],
     ['assignments'],
@@ -89,33 +53,36 @@ const folderLayers = {
     ['content'],
     ['session'],
   ],
-  'ui/views': [['.'], ['cluster', 'objects', 'sequence', 'scheduling', 'network', 'raft', 'etcd-keys']],
-  'ui/editor': [
+  'src/ui/views': [['.'], ['cluster', 'objects', 'sequence', 'scheduling', 'network', 'raft', 'etcd-keys']],
+  'src/ui/editor': [
     ['.'],
     ['live', 'project', 'references', 'schema', 'validation', 'vim'],
     ['problems'],
     ['extensions'],
     ['monaco'],
   ],
-  manifests: [['schema'], ['validation'], ['references'], ['addons'], ['rules'], ['.']],
+  'src/tools/manifests': [['schema'], ['validation'], ['references'], ['addons'], ['rules'], ['.']],
 };
 
-const folderRules = Object.entries(folderLayers).flatMap(([parent, rows]) => {
-  const pathOf = (name) => `^src/${parent}/${name === '.' ? '[^/]+$' : `${name}/`}`;
+// Tests and their helpers may import from any layer, because no shipped code imports them.
+const testCode = '\\.test\\.ts$|/testing/';
+
+const layerRules = Object.entries(layers).flatMap(([parent, rows]) => {
+  const pathOf = (name) => `^${parent}/${name === '.' ? '[^/]+$' : `${name}/`}`;
   const unlisted = {
     name: `unlisted-in-${parent}`,
     severity: 'error',
-    comment: 'add the folder to folderLayers',
+    comment: 'add the folder to its layers',
     from: {},
-    to: { path: `^src/${parent}/`, pathNot: rows.flat().map(pathOf) },
+    to: { path: `^${parent}/`, pathNot: rows.flat().map(pathOf) },
   };
   const ordered = rows.flatMap((names, index) =>
     names.map((name) => ({
       name: `layers-${parent}/${name}`,
       severity: 'error',
       comment: `${name} may import only from lower layers of ${parent}`,
-      from: { path: pathOf(name), pathNot: '\\.test\\.ts$' },
-      to: { path: `^src/${parent}/`, pathNot: [name, ...rows.slice(index + 1).flat()].map(pathOf) },
+      from: { path: pathOf(name), pathNot: testCode },
+      to: { path: `^${parent}/`, pathNot: [name, ...rows.slice(index + 1).flat()].map(pathOf) },
     })),
   );
   return [unlisted, ...ordered];
@@ -124,14 +91,14 @@ const folderRules = Object.entries(folderLayers).flatMap(([parent, rows]) => {
 const addons = readdirSync(`${__dirname}/src/addons`).filter((name) =>
   existsSync(`${__dirname}/src/addons/${name}/addon.ts`),
 );
-const addonsFolder = '^src/(|explain/|manifests/|shell/|ui/)addons';
+const addonsFolder = '^src/(|explain/|tools/manifests/|shell/|ui/)addons';
 
 // Other importers of an add-on: Istio implements Gateway API, and Docker and hollow nodes run DNS outside any pod.
 const addonImporters = {
   'gateway-api': ['^src/(explain/)?addons/istio/'],
   istio: ['^src/explain/addons/gateway-api/'],
   prometheus: ['^src/shell/addons/istio/'],
-  coredns: ['^src/bridge/docker/node-dns\\.ts$', '^src/cluster/processes/hollow-routes\\.ts$'],
+  coredns: ['^src/cli/bridge/docker/node-dns\\.ts$', '^src/cluster/processes/hollow-routes\\.ts$'],
 };
 
 const addonRules = addons.map((name) => ({
@@ -155,7 +122,7 @@ const lessonRules = [
     severity: 'error',
     comment: "the course's checks run in the lesson engine, both in the page and under Node",
     from: { path: '^lessons/' },
-    to: { path: '^src/(ui|cli|bridge|env/(worker|simulated|node))/' },
+    to: { path: '^src/(ui|cli|base/env/(worker|simulated|node))/' },
   },
   {
     name: 'lessons-share-only-helpers',
@@ -175,8 +142,7 @@ const lessonRules = [
 
 module.exports = {
   forbidden: [
-    ...rules,
-    ...folderRules,
+    ...layerRules,
     ...addonRules,
     ...lessonRules,
     {
@@ -201,38 +167,28 @@ module.exports = {
       to: { path: '(^|node_modules/)(monaco-|svelte)|\\.svelte(\\.ts)?$' },
     },
     {
-      name: 'apiserver-is-imported-only-to-start-it',
+      name: 'state-is-behind-the-api',
       severity: 'error',
-      comment: 'all other modules use its HTTP API',
+      comment: 'only what starts the API server or etcd imports them; all other modules use the HTTP API',
       from: {
-        path: '^src/(?!apiserver|(assignments|explore|whatif)/simulation|cluster|bridge|cli)',
+        path: '^src/(?!kubernetes/(apiserver|etcd)|experiments/[^/]+/simulation|cluster|cli)',
         pathNot: testCode,
       },
-      to: { path: '^src/apiserver/' },
-    },
-    {
-      name: 'only-apiserver-imports-etcd-client',
-      severity: 'error',
-      comment: 'state is behind the API server',
-      from: {
-        path: '^src/(?!apiserver|etcd|(assignments|explore|whatif)/simulation|cluster|bridge|cli)',
-        pathNot: testCode,
-      },
-      to: { path: '^src/etcd/' },
+      to: { path: '^src/kubernetes/(apiserver|etcd)/' },
     },
     {
       name: 'env-hosts-are-not-imported-by-components',
       severity: 'error',
       comment: 'a component is given its Env; only what assembles a cluster chooses the host',
-      from: { path: '^src/(?!env|assignments|explore|whatif|cluster|bridge|cli|ui|shell)', pathNot: testCode },
-      to: { path: '^src/env/(worker|simulated|node)/' },
+      from: { path: '^src/(?!base/env|experiments|cluster|cli|ui|shell)', pathNot: testCode },
+      to: { path: '^src/base/env/(worker|simulated|node)/' },
     },
     {
       name: 'request-does-not-import-server',
       severity: 'error',
       comment: 'routing depends on request parsing, not the reverse',
-      from: { path: '^src/apiserver/request/' },
-      to: { path: '^src/apiserver/server/' },
+      from: { path: '^src/kubernetes/apiserver/request/' },
+      to: { path: '^src/kubernetes/apiserver/server/' },
     },
     {
       name: 'no-circular',
@@ -253,7 +209,7 @@ module.exports = {
     tsPreCompilationDeps: true,
     skipAnalysisNotInRules: true,
     tsConfig: { fileName: 'tsconfig.json' },
-    exclude: { path: 'node_modules/(?!monaco-|svelte/)|src/api/generated' },
+    exclude: { path: 'node_modules/(?!monaco-|svelte/)|src/kubernetes/api/generated' },
     enhancedResolveOptions: { extensions: ['.ts', '.svelte', '.mjs', '.js'] },
   },
 };

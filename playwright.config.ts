@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from '@playwright/test';
 import { chromiumArgs, headlessChromiumPath } from './scripts/lib/browsers.ts';
-import { freePort } from './src/lib/testing/free-port.ts';
+import { freePort } from './src/base/lib/testing/free-port.ts';
 import { isReleaseTier } from './test/e2e/tier.ts';
 
 // Each run has its own port and output folder. Workers load this file again, and inherit the port.

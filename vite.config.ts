@@ -35,7 +35,7 @@ const nodeProject = (
     maxWorkers: Number(process.env.DRYDOCK_TEST_WORKERS ?? availableParallelism()),
     // Files share their worker's modules, which saves two thirds of the work. No test may leave module state changed.
     isolate: false,
-    // vi.resetModules() must reset zstddec along with src/lib/encoding/zstd.ts, which can initialize it only once.
+    // vi.resetModules() must reset zstddec along with src/base/lib/encoding/zstd.ts, which can initialize it only once.
     server: { deps: { inline: ['zstddec'] } },
     ...options,
   },

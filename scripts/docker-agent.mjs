@@ -1,4 +1,4 @@
-// Compiles the agent of Docker hosts into src/cri/docker/agent/program.ts. Run it as root on Debian when its sources or those of the
+// Compiles the agent of Docker hosts into src/nodes/docker/agent/program.ts. Run it as root on Debian when its sources or those of the
 // Linux nodes' agent have changed; a test says so.
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { program, recipeHash, root } from './build-node-image/context.mjs';
 import { install } from './build-node-image/debian.mjs';
 
-const own = 'src/cri/docker/agent';
+const own = 'src/nodes/docker/agent';
 const shared = 'images/node/agent';
 /** GCC's name for each of Docker's and Debian's architectures. */
 const targets = { amd64: 'x86_64', arm64: 'aarch64' };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { madeFrom } from '../src/cri/docker/agent/program.ts';
+import { madeFrom } from '../src/nodes/docker/agent/program.ts';
 import { sourceHash } from './docker-agent.mjs';
 
 it('the agent of Docker hosts was compiled from the sources beside it (if not: node scripts/docker-agent.mjs)', () => {

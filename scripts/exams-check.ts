@@ -1,14 +1,14 @@
 // npm run exams:check: verifies the exam tasks, or whole papers. See docs/contributing/course-maintenance.md.
 
-import { memoryFiles } from '../src/files/memory-files.ts';
+import { memoryFiles } from '../src/base/files/memory-files.ts';
+import { messageOf } from '../src/base/lib/errors.ts';
 import { type ExamName, examNames } from '../src/lessons/exams/curricula.ts';
 import { clusterFor, createPaper, drawTasks, forHollowNodes } from '../src/lessons/exams/paper.ts';
 import type { ExamHost } from '../src/lessons/exams/set-up.ts';
 import type { TaskTemplate } from '../src/lessons/exams/template.ts';
 import { simulateExam } from '../src/lessons/exams/testing/simulated.ts';
 import { createHost, scriptsOf, verifyFiles, verifyPaper, verifyScript } from '../src/lessons/exams/verify.ts';
-import { messageOf } from '../src/lib/errors.ts';
-import { fetchPublic } from '../src/machine/testing/image.ts';
+import { fetchPublic } from '../src/nodes/machine/testing/image.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from './lib/lesson-folders.ts';
 import { Tally } from './lib/tally.ts';
 import { wholeOption } from './lib/whole-option.ts';

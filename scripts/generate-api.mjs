@@ -1,6 +1,6 @@
-// Generates src/api/generated/ from the OpenAPI models that the official JavaScript client ships (Kubernetes 1.36):
+// Generates src/kubernetes/api/generated/ from the OpenAPI models that the official JavaScript client ships (Kubernetes 1.36):
 //   types.ts         one interface per model. Names lose the leading "V1" (V1Pod -> Pod); other versions keep theirs (V2HorizontalPodAutoscaler).
-//   schema.ts        the same types as data, without descriptions, joined with src/api/schema/facts.txt (src/api/schema/schema.ts reads it)
+//   schema.ts        the same types as data, without descriptions, joined with src/kubernetes/api/schema/facts.txt (src/kubernetes/api/schema/schema.ts reads it)
 //   descriptions.ts  what each type and field is for; 0.6 MB, to be loaded lazily
 // Top-level kinds get a required metadata and spec, because every object the API server returns has them.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const models = join(dirname(createRequire(import.meta.url).resolve('@kubernetes/client-node')), 'gen', 'models');
-const out = join(root, 'src', 'api', 'generated');
+const out = join(root, 'src', 'kubernetes', 'api', 'generated');
 
 const shortName = (name) => name.replace(/^V1(?=[A-Z])/, '');
 
@@ -78,7 +78,7 @@ writeFileSync(
 function readFacts() {
   const types = new Map();
   const enums = {};
-  for (const line of readFileSync(join(root, 'src', 'api', 'schema', 'facts.txt'), 'utf8').split('\n')) {
+  for (const line of readFileSync(join(root, 'src', 'kubernetes', 'api', 'schema', 'facts.txt'), 'utf8').split('\n')) {
     if (line === '' || line.startsWith('#')) continue;
     const [head, second, ...rest] = line.split(' ');
     if (head === 'enum') {

@@ -1,4 +1,4 @@
-// Compiles src/machine/interpreter/interpreter.c into program.ts beside it. To be run, as root on Debian, when its sources have changed; a test
+// Compiles src/nodes/machine/interpreter/interpreter.c into program.ts beside it. To be run, as root on Debian, when its sources have changed; a test
 // says so.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { program, recipeHash, root } from './build-node-image/context.mjs';
 import { install } from './build-node-image/debian.mjs';
 
-const folder = 'src/machine/interpreter';
+const folder = 'src/nodes/machine/interpreter';
 const compiling = [
   '--target=wasm32',
   '-O2',

@@ -4,9 +4,9 @@
 
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import { messageOf } from '../src/base/lib/errors.ts';
 import { LessonError } from '../src/lessons/format/lesson-error.ts';
 import { planScenarios } from '../src/lessons/verify/scenarios.ts';
-import { messageOf } from '../src/lib/errors.ts';
 import { loadFolder, selectLessons } from './lib/lesson-folders.ts';
 import { Tally } from './lib/tally.ts';
 import { wholeOption } from './lib/whole-option.ts';

@@ -1,4 +1,4 @@
-// Compiles Debian's Mbed TLS source and our binding to WebAssembly, in src/lib/tls/mbedtls/program.ts.
+// Compiles Debian's Mbed TLS source and our binding to WebAssembly, in src/base/lib/tls/mbedtls/program.ts.
 // Needs Debian 12 with the packages dpkg-dev, clang, lld and wasi-libc.
 
 import { execFileSync } from 'node:child_process';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { cache, recipeHash, root } from './build-node-image/context.mjs';
 
-const folder = 'src/lib/tls/mbedtls';
+const folder = 'src/base/lib/tls/mbedtls';
 const compilerFlags = ['--target=wasm32-wasi', '-msign-ext', '-Wall', '-DMBEDTLS_CONFIG_FILE="config.h"'];
 /** These files are optimized for speed, and the others for size. */
 const hotFiles = /^(bignum|ecp|aes|gcm|chacha20|poly1305|sha256|sha512|constant_time)/;

@@ -6,7 +6,7 @@
 //
 // Prints each failing seed with its log; exits 1 if there was one.
 
-import { messageOf } from '../src/lib/errors.ts';
+import { messageOf } from '../src/base/lib/errors.ts';
 import { runWorld } from '../test/simulation/cluster-world.ts';
 import { runLoops } from '../test/simulation/loops/world.ts';
 import { wholeOption } from './lib/whole-option.ts';

@@ -3,7 +3,7 @@
 
 import { join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../src/lib/errors.ts';
+import { messageOf } from '../src/base/lib/errors.ts';
 import { root, say } from './build-node-image/context.mjs';
 import { debianOrigins } from './source/archives.ts';
 import { assembleSource, downloadsIn } from './source/assemble.ts';

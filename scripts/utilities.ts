@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { messageOf } from '../src/lib/errors.ts';
+import { messageOf } from '../src/base/lib/errors.ts';
 import { recipeHash, root, say } from './build-node-image/context.mjs';
 import { buildPackage } from './utilities/build.ts';
 import { recipes } from './utilities/recipes.ts';

@@ -13,7 +13,7 @@ const kubectl = () => import('./shell/index.ts');
 async function preloadApply(cluster: Cluster): Promise<void> {
   // Wait for the API server to respond: loading any sooner would take CPU time from its startup.
   await (await cluster.fetch('/version')).text();
-  await Promise.all([kubectl(), import('./kubectl/commands/apply.ts')]);
+  await Promise.all([kubectl(), import('./tools/kubectl/commands/apply.ts')]);
 }
 
 function startFullPage(): void {

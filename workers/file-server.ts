@@ -1,7 +1,7 @@
 // The worker of the file server for shared volumes.
 
+import { openProcessDisk } from '../src/base/env/worker/process-disk.ts';
 import { runProcess } from '../src/cluster/browser/worker-process.ts';
-import { openProcessDisk } from '../src/env/worker/process-disk.ts';
-import { startFileServer } from '../src/machine/file-server/server.ts';
+import { startFileServer } from '../src/nodes/machine/file-server/server.ts';
 
 runProcess(async (env) => startFileServer(env), { openDisk: openProcessDisk });

@@ -1,10 +1,10 @@
 // The worker of one node's emulator. The page sends it the port to that node, and the ticks of dilated time.
 
-import type { Tick } from '../src/env/dilation/clock.ts';
-import { followTicks } from '../src/env/dilation/thread.ts';
-import { inScratchFile } from '../src/env/worker/scratch-file.ts';
-import { serveEmulator } from '../src/machine/emulator/emulator-thread.ts';
-import { compileTranslationsSynchronously } from '../src/machine/emulator/jit-policy.ts';
+import type { Tick } from '../src/base/env/dilation/clock.ts';
+import { followTicks } from '../src/base/env/dilation/thread.ts';
+import { inScratchFile } from '../src/base/env/worker/scratch-file.ts';
+import { serveEmulator } from '../src/nodes/machine/emulator/emulator-thread.ts';
+import { compileTranslationsSynchronously } from '../src/nodes/machine/emulator/jit-policy.ts';
 
 // Delayed so that it does not slow down the start of the node and its first pods.
 const offloadDelayMs = 15_000;

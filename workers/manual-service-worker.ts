@@ -1,8 +1,8 @@
 // Serves the manual offline after its first use. It is separate from the page's service worker, so that neither
 // downloads the other's files. While the host has the site, every file comes from it.
 
-import { isFile } from '../src/env/file-response.ts';
-import { isSiteDown } from '../src/env/site-state.ts';
+import { isFile } from '../src/base/env/file-response.ts';
+import { isSiteDown } from '../src/base/env/site-state.ts';
 
 declare const manual: { version: string; files: string[] };
 

@@ -1,7 +1,7 @@
 // The worker of one node.
 
+import { openProcessDisk } from '../src/base/env/worker/process-disk.ts';
 import { runProcess } from '../src/cluster/browser/worker-process.ts';
 import { startLinuxNode } from '../src/cluster/processes/linux-node.ts';
-import { openProcessDisk } from '../src/env/worker/process-disk.ts';
 
 runProcess(startLinuxNode, { openDisk: openProcessDisk });

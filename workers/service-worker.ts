@@ -4,11 +4,11 @@
 // missing; a release activates once all its files are cached; the previous release and those of open tabs are kept.
 // Other requests, including those of other sites at this origin, are not intercepted.
 
-import { download, type FetchFile } from '../src/env/download.ts';
-import { reportDownload } from '../src/env/download-status.ts';
-import { DownloadError, hasWrongType, isFile, requireFile } from '../src/env/file-response.ts';
-import { hostStatusMeta, isSiteDown, replacesPage } from '../src/env/site-state.ts';
-import { messageOf, wrapError } from '../src/lib/errors.ts';
+import { download, type FetchFile } from '../src/base/env/download.ts';
+import { reportDownload } from '../src/base/env/download-status.ts';
+import { DownloadError, hasWrongType, isFile, requireFile } from '../src/base/env/file-response.ts';
+import { hostStatusMeta, isSiteDown, replacesPage } from '../src/base/env/site-state.ts';
+import { messageOf, wrapError } from '../src/base/lib/errors.ts';
 
 /** `page`: the text of index.html. `files`: paths of the others, except those cached `onDemand`, at their first use. */
 declare const release: { name: string; page: string; files: string[]; onDemand: string[] };
@@ -114,7 +114,7 @@ async function fetchAsset(request: Request, keep: boolean): Promise<Response> {
 }
 
 async function immutableFile(request: Request, path: string): Promise<Response> {
-  // A node appends parameters that avoid the HTTP cache (src/machine/snapshot/deferred-pages.ts).
+  // A node appends parameters that avoid the HTTP cache (src/nodes/machine/snapshot/deferred-pages.ts).
   const cached = () => newestCachedFile(request.url.replace(/&.*/, ''));
   // This is a retry, and the cached copy may be what failed.
   if (request.cache === 'reload')

@@ -27,7 +27,7 @@ echo $$ > /sys/fs/cgroup/node/cgroup.procs
 for g in '' /kubepods /kubepods/burstable /kubepods/besteffort; do
   echo '+cpu +memory +pids +io' > /sys/fs/cgroup$g/cgroup.subtree_control
 done
-# image layers that the page unpacks (src/machine/shared-files.ts); they never change, so the guest may cache what it likes
+# image layers that the page unpacks (src/nodes/machine/shared-files.ts); they never change, so the guest may cache what it likes
 mkdir -p /var/lib/layers
 mount -t 9p -o trans=virtio,version=9p2000.L,msize=131072,cache=loose,access=any host9p /var/lib/layers
 # the node's own work (rules, mounts, starting containers) comes before the pods', as reserved resources ask on real nodes

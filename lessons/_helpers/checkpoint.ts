@@ -1,8 +1,14 @@
 // Assertions about the bookshop, the application of the checkpoints. Inside `goal`, they combine with those of the
 // exam tasks: the first one that fails ends the check, and its message states what was found.
 
-import type { Container, LabelSelector, Pod, PodSpec, PodTemplateSpec } from '../../src/api/generated/types.ts';
-import { formatLabels } from '../../src/api/selection/labels.ts';
+import type {
+  Container,
+  LabelSelector,
+  Pod,
+  PodSpec,
+  PodTemplateSpec,
+} from '../../src/kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../src/kubernetes/api/selection/labels.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { commandLine, isWellSplit } from './command.ts';
 import { criterion, must, read, rolledOut } from './criteria.ts';

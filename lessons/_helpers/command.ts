@@ -1,15 +1,15 @@
 // Assertions about what a container's command does, for use inside `criterion`. They run it in the interpreter of
 // hollow nodes, and give the benefit of the doubt to a command that it does not know.
 
-import type { Container, CoreV1Event, Pod } from '../../src/api/generated/types.ts';
-import type { CommandFiles } from '../../src/cri/hollow/commands/context.ts';
-import { simulate, waitsForInput } from '../../src/cri/hollow/commands/simulate.ts';
-import { unknownProgramReasons } from '../../src/cri/hollow/unknown-programs.ts';
-import { seededRandom } from '../../src/env/random.ts';
+import { seededRandom } from '../../src/base/env/random.ts';
+import { since } from '../../src/base/lib/async/date-steps.ts';
 import { argvOf, isShell } from '../../src/explain/diagnose/containers/command-line.ts';
-import { expand } from '../../src/kubelet/containers/expansion.ts';
+import type { Container, CoreV1Event, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { expand } from '../../src/kubernetes/kubelet/containers/expansion.ts';
 import type { Look } from '../../src/lessons/check.ts';
-import { since } from '../../src/lib/async/date-steps.ts';
+import type { CommandFiles } from '../../src/nodes/hollow/commands/context.ts';
+import { simulate, waitsForInput } from '../../src/nodes/hollow/commands/simulate.ts';
+import { unknownProgramReasons } from '../../src/nodes/hollow/unknown-programs.ts';
 import { all, must } from './criteria.ts';
 
 const hour = 3_600_000;

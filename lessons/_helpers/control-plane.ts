@@ -1,13 +1,13 @@
 // Assertions about nodes and the control plane, for use inside `criterion`.
 
-import type * as api from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
-import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
+import { cleanPath } from '../../src/base/files/path.ts';
 import { components, processesOn } from '../../src/cluster/config/config.ts';
 import { etcdApi } from '../../src/cluster/etcd-api.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
-import { cleanPath } from '../../src/files/path.ts';
+import type * as api from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
+import { parseYamlValue } from '../../src/kubernetes/api/serializer/yaml-parser.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { all, locate, must, read, requiresLabel, rolledOut, same, templateOf } from './criteria.ts';
 import { running } from './queries.ts';

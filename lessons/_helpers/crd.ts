@@ -1,6 +1,6 @@
 // Judges the schema of a CRD by dry runs, so that OpenAPI keywords and CEL rules count alike. Use it inside `criterion`.
 
-import { backgroundHeader } from '../../src/api/endpoints/background.ts';
+import { backgroundHeader } from '../../src/kubernetes/api/endpoints/background.ts';
 import type { Look } from '../../src/lessons/check.ts';
 import { must } from './criteria.ts';
 

@@ -1,18 +1,18 @@
 // Queries and assertions for marking criteria. Inside `criterion`, the first one that fails ends the check, and its
 // message states what was found. Objects are in the task's namespace.
 
-import { setDefaults } from '../../src/api/defaulting/index.ts';
-import type * as api from '../../src/api/generated/types.ts';
-import { isPodTerminal } from '../../src/api/helpers/phase.ts';
-import { collectionPath } from '../../src/api/paths.ts';
-import { compareQuantity } from '../../src/api/quantity.ts';
-import { resources } from '../../src/api/resources.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
-import { isControlledBy } from '../../src/client/controller/owner-references.ts';
-import { cleanPath, isWithin } from '../../src/files/path.ts';
-import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
+import { cleanPath, isWithin } from '../../src/base/files/path.ts';
+import { isObject } from '../../src/base/lib/is-object.ts';
+import { setDefaults } from '../../src/kubernetes/api/defaulting/index.ts';
+import type * as api from '../../src/kubernetes/api/generated/types.ts';
+import { isPodTerminal } from '../../src/kubernetes/api/helpers/phase.ts';
+import { collectionPath } from '../../src/kubernetes/api/paths.ts';
+import { compareQuantity } from '../../src/kubernetes/api/quantity.ts';
+import { resources } from '../../src/kubernetes/api/resources.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../src/kubernetes/api/selection/labels.ts';
+import { isControlledBy } from '../../src/kubernetes/client/controller/owner-references.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { isObject } from '../../src/lib/is-object.ts';
+import { parseDocuments } from '../../src/tools/kubectl/resource/documents.ts';
 import { executes } from './executes.ts';
 
 class Unmet extends Error {}

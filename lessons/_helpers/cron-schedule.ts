@@ -1,9 +1,9 @@
 // Compares cron schedules by the times at which they run.
 
-import type { CronJob } from '../../src/api/generated/types.ts';
-import { parseCron } from '../../src/api/validation/workloads/cron-schedule.ts';
-import { nextTime } from '../../src/controllers/cronjob/cron-schedule.ts';
-import { memoize } from '../../src/lib/memoize.ts';
+import { memoize } from '../../src/base/lib/memoize.ts';
+import type { CronJob } from '../../src/kubernetes/api/generated/types.ts';
+import { parseCron } from '../../src/kubernetes/api/validation/workloads/cron-schedule.ts';
+import { nextTime } from '../../src/kubernetes/controllers/cronjob/cron-schedule.ts';
 
 /** No required schedule runs more than three times a day. */
 const maxRuns = 4 * 366;

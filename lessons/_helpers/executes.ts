@@ -1,8 +1,8 @@
 // Decides whether a container's command line runs a given command.
 
 import type { Statement } from 'unbash';
-import { redirectsOf, wordsOf } from '../../src/lib/shell-commands.ts';
-import { parseScript } from '../../src/lib/shell-parser.ts';
+import { redirectsOf, wordsOf } from '../../src/base/lib/shell-commands.ts';
+import { parseScript } from '../../src/base/lib/shell-parser.ts';
 
 /** `-c`, alone or combined as in `-ec`. */
 const scriptFlag = /^-[a-z]*c[a-z]*$/;

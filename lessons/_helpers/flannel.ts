@@ -1,10 +1,10 @@
 // Reads the settings of Flannel's running daemons. They read their ConfigMap only at startup, so it may differ.
 
 import { type NetConf, parseNetConf, vxlanOverhead } from '../../src/addons/flannel/net-conf.ts';
-import type { ConfigMap, Node, Pod } from '../../src/api/generated/types.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
+import type { ConfigMap, Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { messageOf } from '../../src/lib/errors.ts';
 import { logOf, podsOf } from './queries.ts';
 
 const namespace = 'kube-flannel';

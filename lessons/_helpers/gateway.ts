@@ -1,7 +1,7 @@
 // Queries for the checks of lessons that use Gateway API.
 
-import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
-import type { Service } from '../../src/api/generated/types.ts';
+import { visitorHeader, wrap } from '../../src/kubernetes/api/endpoints/visitor.ts';
+import type { Service } from '../../src/kubernetes/api/generated/types.ts';
 import { type Look, labelled, type Verdict } from '../../src/lessons/check.ts';
 
 export const gatewayApiPath = (resource: string, namespace = 'default'): string =>

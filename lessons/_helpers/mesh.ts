@@ -8,9 +8,9 @@ import type { MeshProxyConfig } from '../../src/addons/istio/proxy/config.ts';
 import type { TelemetryConfig } from '../../src/addons/istio/telemetry/config.ts';
 import type { Route } from '../../src/addons/routing/model.ts';
 import { selectRoute } from '../../src/addons/routing/route-table.ts';
-import type { Pod } from '../../src/api/generated/types.ts';
+import { HttpHeaders } from '../../src/base/lib/http/message.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
-import { HttpHeaders } from '../../src/lib/http/message.ts';
 import { podsOf } from './queries.ts';
 
 type SidecarConfig = MeshProxyConfig<SecurityConfig, TelemetryConfig>;

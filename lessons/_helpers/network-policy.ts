@@ -1,11 +1,11 @@
 // Compares the sets of connections that NetworkPolicies allow. A rule tests only the labels and ports that it names, so
 // those values, and one that it does not name, represent all pods and ports. A search over them is therefore exhaustive.
 
-import type * as api from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
 import { limits } from '../../src/explain/diagnose/network/isolation.ts';
 import { rulesOf } from '../../src/explain/diagnose/network/network-policy.ts';
 import { describePeer } from '../../src/explain/diagnose/network/policy-causes.ts';
+import type * as api from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 
 type Value = string | number | undefined;
 type Rule = ReturnType<typeof rulesOf>[number];

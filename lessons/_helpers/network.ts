@@ -1,9 +1,9 @@
 // Assertions about Services and NetworkPolicies. They judge the effect, so any equivalent manifest passes.
 
-import type { Pod } from '../../src/api/generated/types.ts';
 import { describeCause } from '../../src/explain/causes/render.ts';
 import { createClusterReader } from '../../src/explain/create-reader.ts';
 import { blockedByPolicy } from '../../src/explain/diagnose/network/policy-check.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Look, undecided } from '../../src/lessons/check.ts';
 import { all, must, read, rolledOut, same } from './criteria.ts';
 

@@ -1,7 +1,7 @@
 // Read-only cluster queries shared by the checks of several lessons.
 
-import type { CoreV1Event, EndpointSlice, ObjectMeta, Pod, Service } from '../../src/api/generated/types.ts';
 import { isCutOff } from '../../src/cluster/cuts.ts';
+import type { CoreV1Event, EndpointSlice, ObjectMeta, Pod, Service } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, hasOnlyHollowNodes, isKill, type Look, labelled } from '../../src/lessons/check.ts';
 
 /** Whether the object has the condition with status "True". */

@@ -1,11 +1,11 @@
 // Assertions about everything that RBAC grants to a user, for use inside `criterion`. They use the API server's
 // subject matching and rule coverage. Aggregated ClusterRoles need no special case: a controller fills in their rules.
 
-import type * as api from '../../src/api/generated/types.ts';
-import { resources } from '../../src/api/resources.ts';
-import { defaultRoles } from '../../src/apiserver/auth/default-roles.ts';
-import { subjectKey } from '../../src/apiserver/auth/rbac.ts';
-import { uncovered } from '../../src/apiserver/auth/rules.ts';
+import type * as api from '../../src/kubernetes/api/generated/types.ts';
+import { resources } from '../../src/kubernetes/api/resources.ts';
+import { defaultRoles } from '../../src/kubernetes/apiserver/auth/default-roles.ts';
+import { subjectKey } from '../../src/kubernetes/apiserver/auth/rbac.ts';
+import { uncovered } from '../../src/kubernetes/apiserver/auth/rules.ts';
 import type { Look } from '../../src/lessons/check.ts';
 import { all, must } from './criteria.ts';
 

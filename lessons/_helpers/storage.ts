@@ -1,6 +1,6 @@
 // Assertions about volumes and their mounts, for use inside `criterion`.
 
-import type { PersistentVolume, PodSpec } from '../../src/api/generated/types.ts';
+import type { PersistentVolume, PodSpec } from '../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../src/lessons/check.ts';
 import { mountAt, must, read, rolledOut, same, templateOf } from './criteria.ts';
 

@@ -1,10 +1,14 @@
 // Assertions about the fields that decide whether `whatif` reports that a Deployment survives. A check reruns on
 // every change, so it cannot afford the simulation itself.
 
-import type { Deployment, LabelSelector, Pod, Taint } from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
-import { isRollingUpdate, maxUnavailable, wantedReplicas } from '../../src/controllers/deployment/deployment-math.ts';
-import { secondsOnNode } from '../../src/controllers/tainteviction/toleration.ts';
+import type { Deployment, LabelSelector, Pod, Taint } from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
+import {
+  isRollingUpdate,
+  maxUnavailable,
+  wantedReplicas,
+} from '../../src/kubernetes/controllers/deployment/deployment-math.ts';
+import { secondsOnNode } from '../../src/kubernetes/controllers/tainteviction/toleration.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { all, must } from './criteria.ts';
 

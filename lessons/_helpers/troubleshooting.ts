@@ -1,6 +1,6 @@
 // Lets lessons and troubleshooting exercises use the assertions of the exam tasks.
 
-import type { Container } from '../../src/api/generated/types.ts';
+import type { Container } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { all, criterion, referenceOf } from './criteria.ts';
 

@@ -1,11 +1,11 @@
 // Assertions that something is still as it was set up. They compare with the task's own files, so a change
 // that was undone costs nothing.
 
-import type { Container, ObjectMeta, Pod } from '../../src/api/generated/types.ts';
-import { formatLabels } from '../../src/api/selection/labels.ts';
+import { deepEqual } from '../../src/base/lib/deep-equal.ts';
+import { isObject } from '../../src/base/lib/is-object.ts';
+import type { Container, ObjectMeta, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../src/kubernetes/api/selection/labels.ts';
 import type { Look } from '../../src/lessons/check.ts';
-import { deepEqual } from '../../src/lib/deep-equal.ts';
-import { isObject } from '../../src/lib/is-object.ts';
 import { given, must, original, rolledOut, sameImage, taskFiles, templateOf } from './criteria.ts';
 
 /** Members by path suffix, or undefined for a value that is compared whole. Named list items may be in any order. */

@@ -1,8 +1,8 @@
 // Checks that the upgrade lesson and the exam task share. A `version` is a release, or a minor version such as "v1.36".
 
-import type { Node, Pod } from '../../src/api/generated/types.ts';
+import { installedPackage } from '../../src/cluster/kubeadm-files/versions.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
-import { installedPackage } from '../../src/kubeadm/files/versions.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, labelled } from '../../src/lessons/check.ts';
 import { all } from './queries.ts';
 

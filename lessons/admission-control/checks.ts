@@ -1,10 +1,10 @@
-import { backgroundHeader } from '../../src/api/endpoints/background.ts';
+import { backgroundHeader } from '../../src/kubernetes/api/endpoints/background.ts';
 import type {
   Deployment,
   Status,
   ValidatingAdmissionPolicyBinding,
   ValidatingWebhookConfiguration,
-} from '../../src/api/generated/types.ts';
+} from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { all, podNamed, podsOf } from '../_helpers/queries.ts';
 

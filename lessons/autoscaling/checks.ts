@@ -1,4 +1,4 @@
-import type { V2HorizontalPodAutoscaler } from '../../src/api/generated/types.ts';
+import type { V2HorizontalPodAutoscaler } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { criterion, must, same } from '../_helpers/criteria.ts';
 import { podsOf } from '../_helpers/queries.ts';

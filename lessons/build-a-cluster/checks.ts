@@ -1,10 +1,10 @@
-import { parseYaml } from '../../src/api/serializer/yaml-text.ts';
-import { parseCidrBlock } from '../../src/api/util/ip.ts';
+import { attempt } from '../../src/base/lib/errors.ts';
+import type { ClusterConfiguration } from '../../src/cluster/kubeadm-files/configuration.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
-import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration.ts';
+import { parseYaml } from '../../src/kubernetes/api/serializer/yaml-text.ts';
+import { parseCidrBlock } from '../../src/kubernetes/api/util/ip.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { attempt } from '../../src/lib/errors.ts';
-import { subnetOf } from '../../src/network/subnet.ts';
+import { subnetOf } from '../../src/nodes/network/subnet.ts';
 import { running } from '../_helpers/queries.ts';
 
 const podSubnet = '10.244.0.0/16';

@@ -1,6 +1,6 @@
-import type { Deployment, Pod } from '../../src/api/generated/types.ts';
-import { DaemonClient } from '../../src/docker/client.ts';
+import type { Deployment, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, hasOnlyHollowNodes, labelled } from '../../src/lessons/check.ts';
+import { DaemonClient } from '../../src/tools/docker/client.ts';
 
 /** Whether `findImage` resolves names as Podman does. */
 const asPodman = true;

@@ -1,6 +1,6 @@
 import type { Gateway, HTTPRoute } from '../../src/addons/gateway-api/api.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
-import { parseCertificate, profileOf } from '../../src/kubeadm/files/certificates.ts';
+import { parseCertificate, profileOf } from '../../src/cluster/kubeadm-files/certificates.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { containerWith, goal, hasLabels } from '../_helpers/checkpoint.ts';
 import { fileAt, keyIn, must, read, rolledOut, same } from '../_helpers/criteria.ts';

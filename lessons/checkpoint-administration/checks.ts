@@ -1,7 +1,7 @@
-import type { Pod } from '../../src/api/generated/types.ts';
+import { isYours, type TraceEvent } from '../../src/base/trace/event.ts';
+import { intentOf } from '../../src/base/trace/intents.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { isYours, type TraceEvent } from '../../src/trace/event.ts';
-import { intentOf } from '../../src/trace/intents.ts';
 import { containerWith, goal, hasLabels, labelsOf } from '../_helpers/checkpoint.ts';
 import { budgetOf, clusterObject, isEmpty, nodeIsReady, snapshotAt } from '../_helpers/control-plane.ts';
 import { all, must, probesHttp, read, rolledOut } from '../_helpers/criteria.ts';

@@ -1,7 +1,7 @@
-import type { CustomResourceDefinition, Lease, ObjectMeta } from '../../src/api/generated/types.ts';
+import type { TraceEvent } from '../../src/base/trace/event.ts';
+import { intentOf, isElected } from '../../src/base/trace/intents.ts';
+import type { CustomResourceDefinition, Lease, ObjectMeta } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
-import { intentOf, isElected } from '../../src/trace/intents.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { validates } from '../_helpers/crd.ts';
 import { must, read, same } from '../_helpers/criteria.ts';

@@ -1,4 +1,4 @@
-import { compareQuantity } from '../../src/api/quantity.ts';
+import { compareQuantity } from '../../src/kubernetes/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { deployed, exposes, goal, serves } from '../_helpers/checkpoint.ts';
 import { all, must, requestsOf } from '../_helpers/criteria.ts';

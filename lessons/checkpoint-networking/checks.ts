@@ -1,5 +1,5 @@
-import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
-import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Service } from '../../src/api/generated/types.ts';
+import { visitorHeader, wrap } from '../../src/kubernetes/api/endpoints/visitor.ts';
+import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Service } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { deployed, exposes, goal, labelsOf, selectsComponent } from '../_helpers/checkpoint.ts';
 import { commandLine, staysUp } from '../_helpers/command.ts';

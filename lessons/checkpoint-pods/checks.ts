@@ -1,6 +1,6 @@
-import type { Container, PodSpec } from '../../src/api/generated/types.ts';
+import { cleanPath } from '../../src/base/files/path.ts';
 import { argvOf } from '../../src/explain/diagnose/containers/command-line.ts';
-import { cleanPath } from '../../src/files/path.ts';
+import type { Container, PodSpec } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { deployed, goal, hasImage, hasLabels, labelsOf, serves } from '../_helpers/checkpoint.ts';
 import { canFinish, commandLine, effectsOf, isWellSplit, keepsRunning, staysUp } from '../_helpers/command.ts';

@@ -1,5 +1,5 @@
-import type { LabelSelector, PodAffinityTerm, PodSpec } from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
+import type { LabelSelector, PodAffinityTerm, PodSpec } from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { deployed, goal, selectsComponent, serves } from '../_helpers/checkpoint.ts';
 import { budgetOf } from '../_helpers/control-plane.ts';

@@ -1,9 +1,9 @@
 // What happened during the learner's latest drain, read from the trace and from etcd's history.
 
-import type { EndpointSlice, Node } from '../../src/api/generated/types.ts';
+import { isYours } from '../../src/base/trace/event.ts';
+import { subresourceOf } from '../../src/base/trace/intents.ts';
+import type { EndpointSlice, Node } from '../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../src/lessons/check.ts';
-import { isYours } from '../../src/trace/event.ts';
-import { subresourceOf } from '../../src/trace/intents.ts';
 import { isEmpty } from '../_helpers/control-plane.ts';
 import { must } from '../_helpers/criteria.ts';
 

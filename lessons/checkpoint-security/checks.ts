@@ -1,6 +1,6 @@
-import type { ClusterRole, Namespace } from '../../src/api/generated/types.ts';
-import { compareQuantity } from '../../src/api/quantity.ts';
-import { violations } from '../../src/apiserver/admission/plugins/pod-security-checks.ts';
+import type { ClusterRole, Namespace } from '../../src/kubernetes/api/generated/types.ts';
+import { compareQuantity } from '../../src/kubernetes/api/quantity.ts';
+import { violations } from '../../src/kubernetes/apiserver/admission/plugins/pod-security-checks.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { containerWith, goal, hasLabels } from '../_helpers/checkpoint.ts';
 import { all, locate, must, read, rolledOut, sameQuantity } from '../_helpers/criteria.ts';

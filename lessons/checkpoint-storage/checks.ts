@@ -1,5 +1,5 @@
-import type { Container, PodSpec } from '../../src/api/generated/types.ts';
-import { isControlledBy } from '../../src/client/controller/owner-references.ts';
+import type { Container, PodSpec } from '../../src/kubernetes/api/generated/types.ts';
+import { isControlledBy } from '../../src/kubernetes/client/controller/owner-references.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { containerWith, deployed, exposes, goal, labelsOf, serverOf, serves } from '../_helpers/checkpoint.ts';
 import { commandLine, scriptOf, staysUp } from '../_helpers/command.ts';

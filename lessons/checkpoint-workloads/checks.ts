@@ -1,11 +1,11 @@
-import type { Deployment, Job, Node, PodTemplateSpec } from '../../src/api/generated/types.ts';
-import { scaledValue } from '../../src/api/util/int-or-string.ts';
-import { requiredNodeAffinityMatches } from '../../src/client/component-helpers/node-affinity.ts';
-import { isControlledBy } from '../../src/client/controller/owner-references.ts';
-import { cleanPath } from '../../src/files/path.ts';
+import { cleanPath } from '../../src/base/files/path.ts';
+import { deepEqual } from '../../src/base/lib/deep-equal.ts';
+import { isYours } from '../../src/base/trace/event.ts';
+import type { Deployment, Job, Node, PodTemplateSpec } from '../../src/kubernetes/api/generated/types.ts';
+import { scaledValue } from '../../src/kubernetes/api/util/int-or-string.ts';
+import { requiredNodeAffinityMatches } from '../../src/kubernetes/client/component-helpers/node-affinity.ts';
+import { isControlledBy } from '../../src/kubernetes/client/controller/owner-references.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { deepEqual } from '../../src/lib/deep-equal.ts';
-import { isYours } from '../../src/trace/event.ts';
 import { containerWith, deployed, goal, hasLabels, selectsComponent, serves } from '../_helpers/checkpoint.ts';
 import { canFinish, isWellSplit, keepsRunning, staysUp } from '../_helpers/command.ts';
 import { all, locate, must, read, same, sameImage } from '../_helpers/criteria.ts';

@@ -1,6 +1,6 @@
-import type { Deployment, Node } from '../../src/api/generated/types.ts';
+import { intentOf } from '../../src/base/trace/intents.ts';
+import type { Deployment, Node } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
-import { intentOf } from '../../src/trace/intents.ts';
 import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 
 const versionAnswer = /^v?(?<version>\d+\.\d+\S*)$/i;

@@ -1,8 +1,8 @@
 // Hollow nodes run neither Compose nor the application, so containers and responses count only on Linux nodes.
 
-import type { Deployment, Node, PersistentVolumeClaim } from '../../src/api/generated/types.ts';
-import { DaemonClient } from '../../src/docker/client.ts';
+import type { Deployment, Node, PersistentVolumeClaim } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, ownWrites } from '../../src/lessons/check.ts';
+import { DaemonClient } from '../../src/tools/docker/client.ts';
 import { all, forwards, isHollow, onLinux, podsOf, running } from '../_helpers/queries.ts';
 
 /** The name of the Compose service web, or of its container. */

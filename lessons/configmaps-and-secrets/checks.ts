@@ -1,4 +1,4 @@
-import type { ConfigMap, Pod, Secret } from '../../src/api/generated/types.ts';
+import type { ConfigMap, Pod, Secret } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { fileAt, keyIn, must, read, rolledOut, same, sourceOf } from '../_helpers/criteria.ts';
 import { logOf, podNamed, podsOf } from '../_helpers/queries.ts';

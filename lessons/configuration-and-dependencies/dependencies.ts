@@ -1,12 +1,12 @@
 // Assertions about the newsletter team's Gateway, and about the objects of the other parties.
 
 import type { Gateway, ReferenceGrant } from '../../src/addons/gateway-api/api.ts';
-import { setDefaults } from '../../src/api/defaulting/index.ts';
-import type { ConfigMap, Namespace, ObjectMeta, PolicyRule } from '../../src/api/generated/types.ts';
-import { parseDocuments } from '../../src/kubectl/resource/documents.ts';
-import { NotAnObjectError, parseObjects } from '../../src/kubectl/resource/files.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
+import { setDefaults } from '../../src/kubernetes/api/defaulting/index.ts';
+import type { ConfigMap, Namespace, ObjectMeta, PolicyRule } from '../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../src/lessons/check.ts';
-import { messageOf } from '../../src/lib/errors.ts';
+import { parseDocuments } from '../../src/tools/kubectl/resource/documents.ts';
+import { NotAnObjectError, parseObjects } from '../../src/tools/kubectl/resource/files.ts';
 import { must, read, rolledOut } from '../_helpers/criteria.ts';
 import { gatewayApiPath, routesTo } from '../_helpers/gateway.ts';
 import { accountUser, grantsAtMost, readBindings } from '../_helpers/rbac.ts';

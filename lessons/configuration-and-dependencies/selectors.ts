@@ -1,7 +1,7 @@
 // Assertions about the ticket shop's selectors. They compare with pod templates, so a workload need not have a pod.
 
-import type { LabelSelector } from '../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
+import type { LabelSelector } from '../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../src/kubernetes/api/selection/labels.ts';
 import type { Look } from '../../src/lessons/check.ts';
 import { must, read } from '../_helpers/criteria.ts';
 import { allowed, denied, podLike } from '../_helpers/network.ts';

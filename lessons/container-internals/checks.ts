@@ -1,5 +1,5 @@
-import type { Node } from '../../src/api/generated/types.ts';
-import { parseQuantity } from '../../src/api/quantity.ts';
+import type { Node } from '../../src/kubernetes/api/generated/types.ts';
+import { parseQuantity } from '../../src/kubernetes/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { podNamed } from '../_helpers/queries.ts';
 

@@ -2,8 +2,8 @@
 // No check compares two durations, because they depend on the learner's computer.
 
 import { proxyContainerName } from '../../src/addons/istio/api/names.ts';
-import type { Pod } from '../../src/api/generated/types.ts';
-import { quantityValue } from '../../src/api/quantity.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { quantityValue } from '../../src/kubernetes/api/quantity.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { must, read } from '../_helpers/criteria.ts';

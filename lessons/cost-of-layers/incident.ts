@@ -1,9 +1,9 @@
 // Checks of the debugging tasks. The right answers come from the sidecars' access logs and the audit log.
 
 import { proxyContainerName } from '../../src/addons/istio/api/names.ts';
-import type { Pod } from '../../src/api/generated/types.ts';
+import { attempt } from '../../src/base/lib/errors.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { isReady, type Look } from '../../src/lessons/check.ts';
-import { attempt } from '../../src/lib/errors.ts';
 import { containerWith, goal } from '../_helpers/checkpoint.ts';
 import { nodeFile } from '../_helpers/control-plane.ts';
 import { must, read, referenceOf, rolledOut } from '../_helpers/criteria.ts';

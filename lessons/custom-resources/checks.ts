@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, ObjectMeta, Pod } from '../../src/api/generated/types.ts';
+import type { CustomResourceDefinition, ObjectMeta, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { validates } from '../_helpers/crd.ts';
 import { criterion, must } from '../_helpers/criteria.ts';

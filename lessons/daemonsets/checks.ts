@@ -1,4 +1,4 @@
-import type { DaemonSet, Node } from '../../src/api/generated/types.ts';
+import type { DaemonSet, Node } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
 
 async function runsOnEveryNode(look: Look, name: string): Promise<Verdict> {

@@ -1,7 +1,7 @@
 // No check compares durations, which depend on the learner's computer.
 
+import { parseDuration } from '../../src/base/lib/go-duration.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
-import { parseDuration } from '../../src/lib/go-duration.ts';
 import { proxyConfigOf, recordsOf, routeFor } from '../_helpers/mesh.ts';
 import { podsOf } from '../_helpers/queries.ts';
 

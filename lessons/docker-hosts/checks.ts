@@ -1,4 +1,4 @@
-import type { Deployment, Node } from '../../src/api/generated/types.ts';
+import type { Deployment, Node } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled } from '../../src/lessons/check.ts';
 import { requiresLabel } from '../_helpers/criteria.ts';
 import { podsOf } from '../_helpers/queries.ts';

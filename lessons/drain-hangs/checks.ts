@@ -1,5 +1,5 @@
-import type { Node, PodDisruptionBudget } from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
+import type { Node, PodDisruptionBudget } from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { count, podsOf, running } from '../_helpers/queries.ts';
 

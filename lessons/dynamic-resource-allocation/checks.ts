@@ -1,4 +1,4 @@
-import type { Deployment, Pod, ResourceV1ResourceClaim } from '../../src/api/generated/types.ts';
+import type { Deployment, Pod, ResourceV1ResourceClaim } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { all, podNamed, podsOf } from '../_helpers/queries.ts';
 

@@ -1,5 +1,5 @@
+import { intentOf, isElected } from '../../src/base/trace/intents.ts';
 import { type Check, isKill, type Look } from '../../src/lessons/check.ts';
-import { intentOf, isElected } from '../../src/trace/intents.ts';
 import { lostQuorum } from '../_helpers/queries.ts';
 
 const members = (look: Look) => look.cluster.processes().filter(({ role }) => role === 'etcd');

@@ -1,6 +1,6 @@
-import type { Deployment } from '../../src/api/generated/types.ts';
 import { components } from '../../src/cluster/config/config.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
+import type { Deployment } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { running } from '../_helpers/queries.ts';
 

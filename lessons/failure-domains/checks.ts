@@ -1,4 +1,4 @@
-import type { Node, PersistentVolumeClaim, Pod } from '../../src/api/generated/types.ts';
+import type { Node, PersistentVolumeClaim, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { count, eventsOf, podsOf, readyEndpoints, running } from '../_helpers/queries.ts';
 

@@ -1,5 +1,5 @@
-import type { Deployment, Pod, Service } from '../../src/api/generated/types.ts';
-import { failedOffline } from '../../src/api/node-messages.ts';
+import type { Deployment, Pod, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { failedOffline } from '../../src/kubernetes/api/node-messages.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { hasImage } from '../_helpers/checkpoint.ts';
 import { forwards, isHollow, ownPodWrites, podsOf } from '../_helpers/queries.ts';

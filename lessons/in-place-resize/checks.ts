@@ -1,5 +1,5 @@
-import type { Pod } from '../../src/api/generated/types.ts';
-import { compareQuantity } from '../../src/api/quantity.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { compareQuantity } from '../../src/kubernetes/api/quantity.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { all, eventsOf, podNamed } from '../_helpers/queries.ts';
 

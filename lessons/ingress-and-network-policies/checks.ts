@@ -8,8 +8,8 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
   Pod,
-} from '../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
+} from '../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../src/kubernetes/api/selection/labels.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
 import { podNamed } from '../_helpers/queries.ts';
 

@@ -1,5 +1,5 @@
-import type { CronJob, Deployment, Job } from '../../src/api/generated/types.ts';
-import { parseCron } from '../../src/api/validation/workloads/cron-schedule.ts';
+import type { CronJob, Deployment, Job } from '../../src/kubernetes/api/generated/types.ts';
+import { parseCron } from '../../src/kubernetes/api/validation/workloads/cron-schedule.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { must, read, runs } from '../_helpers/criteria.ts';
 import { runsAt } from '../_helpers/cron-schedule.ts';

@@ -1,4 +1,4 @@
-import type { ConfigMap, Deployment, ObjectMeta } from '../../src/api/generated/types.ts';
+import type { ConfigMap, Deployment, ObjectMeta } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { must, rolledOut, sameImage, sameQuantity } from '../_helpers/criteria.ts';

@@ -1,5 +1,5 @@
-import type { Deployment, Service } from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
+import type { Deployment, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 import type { Check, Look, Verdict } from '../../src/lessons/check.ts';
 import { hasImage } from '../_helpers/checkpoint.ts';
 import { count, ownPodWrites, podsOf, readyEndpoints } from '../_helpers/queries.ts';

@@ -1,6 +1,6 @@
-import type { Lease } from '../../src/api/generated/types.ts';
+import { intentOf } from '../../src/base/trace/intents.ts';
+import type { Lease } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isKill, type Look } from '../../src/lessons/check.ts';
-import { intentOf } from '../../src/trace/intents.ts';
 import { running } from '../_helpers/queries.ts';
 
 /** Removes the unique suffix from an identity such as "kube-scheduler-1_5f3a". */

@@ -1,6 +1,6 @@
 // The checks ask Prometheus. Hollow nodes cannot run it, so there they judge only the objects and the answers.
 
-import type { Deployment, Pod, ReplicaSet, Service } from '../../src/api/generated/types.ts';
+import type { Deployment, Pod, ReplicaSet, Service } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, hasOnlyHollowNodes, isReady, type Look, labelled } from '../../src/lessons/check.ts';
 import { count, podsOf } from '../_helpers/queries.ts';
 

@@ -1,4 +1,4 @@
-import type { ConfigMap, Job } from '../../src/api/generated/types.ts';
+import type { ConfigMap, Job } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { must, rolledOut } from '../_helpers/criteria.ts';

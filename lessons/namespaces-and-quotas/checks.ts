@@ -1,5 +1,5 @@
-import type { LimitRange, LimitRangeItem, ResourceQuota } from '../../src/api/generated/types.ts';
-import { quantityMilliValue, quantityValue } from '../../src/api/quantity.ts';
+import type { LimitRange, LimitRangeItem, ResourceQuota } from '../../src/kubernetes/api/generated/types.ts';
+import { quantityMilliValue, quantityValue } from '../../src/kubernetes/api/quantity.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { count } from '../_helpers/queries.ts';
 

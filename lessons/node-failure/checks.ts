@@ -1,5 +1,5 @@
-import type { CoreV1Event, Deployment, Node, PodDisruptionBudget } from '../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../src/api/selection/labels.ts';
+import type { CoreV1Event, Deployment, Node, PodDisruptionBudget } from '../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../src/kubernetes/api/selection/labels.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podsOf } from '../_helpers/queries.ts';
 

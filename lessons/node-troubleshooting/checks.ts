@@ -1,6 +1,6 @@
-import type { Node } from '../../src/api/generated/types.ts';
 import { connectNode } from '../../src/cluster/node-client.ts';
 import type { UnitStatus } from '../../src/cluster/systemd/manager.ts';
+import type { Node } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podNamed, podsOf } from '../_helpers/queries.ts';
 

@@ -1,8 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import type { ConfigMap, Namespace, Node, Pod } from '../../src/api/generated/types.ts';
+import { textOfBase64 } from '../../src/base/lib/encoding/base64.ts';
+import { hexOf, toBytes } from '../../src/base/lib/encoding/bytes.ts';
+import type { ConfigMap, Namespace, Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { textOfBase64 } from '../../src/lib/encoding/base64.ts';
-import { hexOf, toBytes } from '../../src/lib/encoding/bytes.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { all, must, read, referenceOf, rolledOut, templateOf } from '../_helpers/criteria.ts';
 import { count, podsOf, running } from '../_helpers/queries.ts';

@@ -1,5 +1,5 @@
-import type { Deployment, Node } from '../../src/api/generated/types.ts';
-import { requiredNodeAffinityMatches } from '../../src/client/component-helpers/node-affinity.ts';
+import type { Deployment, Node } from '../../src/kubernetes/api/generated/types.ts';
+import { requiredNodeAffinityMatches } from '../../src/kubernetes/client/component-helpers/node-affinity.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { must, same, templateOf } from '../_helpers/criteria.ts';
 import { forwards, selectsDeployments } from '../_helpers/network.ts';

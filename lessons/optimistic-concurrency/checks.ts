@@ -1,4 +1,4 @@
-import type { ConfigMap, Deployment, Service } from '../../src/api/generated/types.ts';
+import type { ConfigMap, Deployment, Service } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 
 const configMap = (look: Look, name: string) => look.get<ConfigMap>(`/api/v1/namespaces/default/configmaps/${name}`);

@@ -1,5 +1,5 @@
 import { leaseOf } from '../../src/addons/flannel/lease.ts';
-import type { DaemonSet, Node } from '../../src/api/generated/types.ts';
+import type { DaemonSet, Node } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { flannelDaemons, flannelPods, flannelRunsWith } from '../_helpers/flannel.ts';
 import { count, podNamed } from '../_helpers/queries.ts';

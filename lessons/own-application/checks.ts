@@ -1,8 +1,8 @@
 // Hollow nodes neither build nor run the application, so its image, log and responses count only on Linux nodes.
 
-import type { Deployment, Pod } from '../../src/api/generated/types.ts';
-import { DaemonClient } from '../../src/docker/client.ts';
+import type { Deployment, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
+import { DaemonClient } from '../../src/tools/docker/client.ts';
 import { all, forwards, logOf, onLinux, podsOf } from '../_helpers/queries.ts';
 
 const inDefault = '/api/v1/namespaces/default';

@@ -1,5 +1,10 @@
-import type { PersistentVolume, PersistentVolumeClaim, PodSpec, ReplicaSet } from '../../src/api/generated/types.ts';
-import { parseQuantity } from '../../src/api/quantity.ts';
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PodSpec,
+  ReplicaSet,
+} from '../../src/kubernetes/api/generated/types.ts';
+import { parseQuantity } from '../../src/kubernetes/api/quantity.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { count, eventsOf, podsOf } from '../_helpers/queries.ts';
 

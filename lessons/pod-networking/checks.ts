@@ -1,4 +1,4 @@
-import type { Node, Pod } from '../../src/api/generated/types.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Verdict } from '../../src/lessons/check.ts';
 import { podNamed } from '../_helpers/queries.ts';
 

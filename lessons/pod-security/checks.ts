@@ -1,4 +1,4 @@
-import type { Deployment, Namespace, PodSpec, SecurityContext } from '../../src/api/generated/types.ts';
+import type { Deployment, Namespace, PodSpec, SecurityContext } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { has, podsOf } from '../_helpers/queries.ts';
 

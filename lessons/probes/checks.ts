@@ -1,4 +1,4 @@
-import type { Container, Deployment } from '../../src/api/generated/types.ts';
+import type { Container, Deployment } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
 import { podNamed, podsOf, readyEndpoints } from '../_helpers/queries.ts';
 

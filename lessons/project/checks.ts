@@ -1,11 +1,11 @@
 // On Linux nodes, the application is judged by its responses. Hollow nodes do not run it, so its objects are judged.
 
-import { visitorHeader, wrap } from '../../src/api/endpoints/visitor.ts';
-import type { Deployment, Node, Pod, PodDisruptionBudget, Service } from '../../src/api/generated/types.ts';
-import { matches } from '../../src/api/selection/requirement.ts';
+import { dateAfter, dateBefore, elapsedSince, instantOf } from '../../src/base/lib/async/date-steps.ts';
+import { isYours } from '../../src/base/trace/event.ts';
+import { visitorHeader, wrap } from '../../src/kubernetes/api/endpoints/visitor.ts';
+import type { Deployment, Node, Pod, PodDisruptionBudget, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { matches } from '../../src/kubernetes/api/selection/requirement.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
-import { dateAfter, dateBefore, elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
-import { isYours } from '../../src/trace/event.ts';
 import { goal } from '../_helpers/checkpoint.ts';
 import { must } from '../_helpers/criteria.ts';
 import { count, isHollow, running } from '../_helpers/queries.ts';

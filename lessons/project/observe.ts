@@ -1,7 +1,7 @@
 // What the project's checks observe: the application's pods, its responses, and the log of its users.
 
 import type { HTTPRoute } from '../../src/addons/gateway-api/api.ts';
-import type { Ingress, Pod, Service } from '../../src/api/generated/types.ts';
+import type { Ingress, Pod, Service } from '../../src/kubernetes/api/generated/types.ts';
 import { isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { count, has, requestService } from '../_helpers/queries.ts';
 

@@ -1,4 +1,4 @@
-import type { ConfigMap, ResourceQuota, Secret } from '../../src/api/generated/types.ts';
+import type { ConfigMap, ResourceQuota, Secret } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, type Look, labelled } from '../../src/lessons/check.ts';
 import { count } from '../_helpers/queries.ts';
 

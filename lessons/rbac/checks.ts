@@ -1,4 +1,4 @@
-import type { ResourceAttributes, SubjectAccessReview } from '../../src/api/generated/types.ts';
+import type { ResourceAttributes, SubjectAccessReview } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { criterion } from '../_helpers/criteria.ts';
 import { allow, grantsAtLeast, grantsAtMost, readBindings } from '../_helpers/rbac.ts';

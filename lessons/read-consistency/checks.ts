@@ -1,4 +1,4 @@
-import type { ConfigMap } from '../../src/api/generated/types.ts';
+import type { ConfigMap } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { lostQuorum, running } from '../_helpers/queries.ts';
 

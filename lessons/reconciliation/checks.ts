@@ -1,7 +1,7 @@
-import type { ReplicaSet } from '../../src/api/generated/types.ts';
+import { observationsOf } from '../../src/base/trace/fields.ts';
+import { intentOf } from '../../src/base/trace/intents.ts';
+import type { ReplicaSet } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isKill, isReady, type Look } from '../../src/lessons/check.ts';
-import { observationsOf } from '../../src/trace/fields.ts';
-import { intentOf } from '../../src/trace/intents.ts';
 import { count, eventsOf, podNamed, podsOf, running } from '../_helpers/queries.ts';
 
 const replicaSet = (look: Look) => look.get<ReplicaSet>('/apis/apps/v1/namespaces/default/replicasets/worker');

@@ -1,5 +1,5 @@
-import type { Pod } from '../../src/api/generated/types.ts';
-import { quantityMilliValue } from '../../src/api/quantity.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { quantityMilliValue } from '../../src/kubernetes/api/quantity.ts';
 import { type Check, isReady } from '../../src/lessons/check.ts';
 import { podNamed, podsOf } from '../_helpers/queries.ts';
 

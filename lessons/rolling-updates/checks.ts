@@ -1,4 +1,4 @@
-import type { Deployment, Pod, ReplicaSet } from '../../src/api/generated/types.ts';
+import type { Deployment, Pod, ReplicaSet } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled, ownWrites } from '../../src/lessons/check.ts';
 import { count, podNamed } from '../_helpers/queries.ts';
 

@@ -1,8 +1,8 @@
-import type { Node, Pod } from '../../src/api/generated/types.ts';
-import { quantityValue } from '../../src/api/quantity.ts';
-import type { CycleRecord } from '../../src/env/trace-payloads/scheduling.ts';
+import type { CycleRecord } from '../../src/base/env/trace-payloads/scheduling.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { quantityValue } from '../../src/kubernetes/api/quantity.ts';
+import { localExtenderName } from '../../src/kubernetes/scheduler/config/local-extender.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { localExtenderName } from '../../src/scheduler/config/local-extender.ts';
 import { criterion, must } from '../_helpers/criteria.ts';
 import { eventsOf, podNamed, podsOf } from '../_helpers/queries.ts';
 import { assertFilterIsCorrect, assertScoreIsCorrect, extenderWith, watts } from './extender.ts';

@@ -1,12 +1,12 @@
 // Finds the learner's extender in the scheduler's configuration, and tests it with pods and nodes that do not exist.
 
-import type { ConfigMap, Node, Pod } from '../../src/api/generated/types.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
+import type { ConfigMap, Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import type { Extender } from '../../src/kubernetes/scheduler/config/configuration.ts';
+import { configurationText } from '../../src/kubernetes/scheduler/config/follow.ts';
+import { localExtenderHost } from '../../src/kubernetes/scheduler/config/local-extender.ts';
+import { readSchedulerConfiguration } from '../../src/kubernetes/scheduler/config/read.ts';
 import type { Look } from '../../src/lessons/check.ts';
-import { messageOf } from '../../src/lib/errors.ts';
-import type { Extender } from '../../src/scheduler/config/configuration.ts';
-import { configurationText } from '../../src/scheduler/config/follow.ts';
-import { localExtenderHost } from '../../src/scheduler/config/local-extender.ts';
-import { readSchedulerConfiguration } from '../../src/scheduler/config/read.ts';
 import { must } from '../_helpers/criteria.ts';
 
 export const watts = 'example.com/watts';

@@ -1,4 +1,4 @@
-import type { Node } from '../../src/api/generated/types.ts';
+import type { Node } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
 import { count, podNamed, podsOf } from '../_helpers/queries.ts';
 

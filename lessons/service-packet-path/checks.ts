@@ -1,6 +1,6 @@
-import type { ConfigMap, Pod, Service } from '../../src/api/generated/types.ts';
+import type { ConfigMap, Pod, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { modeIn, type ProxyMode } from '../../src/kubernetes/proxy/backend.ts';
 import { type Check, isReady, type Look } from '../../src/lessons/check.ts';
-import { modeIn, type ProxyMode } from '../../src/proxy/backend.ts';
 import { count, podNamed, podsOf } from '../_helpers/queries.ts';
 
 const optionalDomainAndPort = /(\.default(\.svc(\.cluster\.local\.?)?)?)?(:80)?$/;

@@ -1,4 +1,4 @@
-import type { Service } from '../../src/api/generated/types.ts';
+import type { Service } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, type Verdict } from '../../src/lessons/check.ts';
 import { count, podNamed, readyEndpoints } from '../_helpers/queries.ts';
 

@@ -1,4 +1,4 @@
-import type { PersistentVolumeClaim, Pod, Service, StatefulSet } from '../../src/api/generated/types.ts';
+import type { PersistentVolumeClaim, Pod, Service, StatefulSet } from '../../src/kubernetes/api/generated/types.ts';
 import { type Check, isReady, type Look, labelled, type Verdict } from '../../src/lessons/check.ts';
 import { criterion, must, same, sameQuantity } from '../_helpers/criteria.ts';
 import { count, eventsOf, podNamed, podsOf } from '../_helpers/queries.ts';

@@ -1,8 +1,8 @@
-import type { ConfigMap, ObjectMeta } from '../../src/api/generated/types.ts';
-import { isControlledBy } from '../../src/client/controller/owner-references.ts';
-import type { KubernetesObject } from '../../src/client/index.ts';
-import type { Fault } from '../../src/explore/faults.ts';
-import { failureSentences } from '../../src/explore/text/report-text.ts';
+import type { Fault } from '../../src/experiments/explore/faults.ts';
+import { failureSentences } from '../../src/experiments/explore/text/report-text.ts';
+import type { ConfigMap, ObjectMeta } from '../../src/kubernetes/api/generated/types.ts';
+import { isControlledBy } from '../../src/kubernetes/client/controller/owner-references.ts';
+import type { KubernetesObject } from '../../src/kubernetes/client/index.ts';
 import type { Check } from '../../src/lessons/check.ts';
 import { criterion, must, same } from '../_helpers/criteria.ts';
 

@@ -1,8 +1,8 @@
-import type { ConfigMap } from '../../src/api/generated/types.ts';
-import { parseYamlValue } from '../../src/api/serializer/yaml-parser.ts';
-import type { ClusterConfiguration } from '../../src/kubeadm/files/configuration.ts';
+import { attempt } from '../../src/base/lib/errors.ts';
+import type { ClusterConfiguration } from '../../src/cluster/kubeadm-files/configuration.ts';
+import type { ConfigMap } from '../../src/kubernetes/api/generated/types.ts';
+import { parseYamlValue } from '../../src/kubernetes/api/serializer/yaml-parser.ts';
 import type { Check } from '../../src/lessons/check.ts';
-import { attempt } from '../../src/lib/errors.ts';
 import { all } from '../_helpers/queries.ts';
 import { controlPlaneRuns, hasPackage, nodeRuns, wasDrained } from '../_helpers/upgrade.ts';
 

@@ -1,6 +1,6 @@
-import type { ConfigMap } from '../../src/api/generated/types.ts';
+import { elapsedSince, instantOf } from '../../src/base/lib/async/date-steps.ts';
+import type { ConfigMap } from '../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../src/lessons/check.ts';
-import { elapsedSince, instantOf } from '../../src/lib/async/date-steps.ts';
 import { podNamed, running, wasKilled } from '../_helpers/queries.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { debianArchive, packageRegistries } from '../../src/lib/http/package-registries.ts';
+import { debianArchive, packageRegistries } from '../../src/base/lib/http/package-registries.ts';
 
 export interface MirrorSettings {
   /** Base URLs, tried in order. */

@@ -6,8 +6,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Descriptor } from '../../src/image-store/bundled-registry.ts';
-import { chooseImage, repositoryOf, tagsOf } from '../../src/image-store/catalogue.ts';
+import type { Descriptor } from '../../src/nodes/image-store/bundled-registry.ts';
+import { chooseImage, repositoryOf, tagsOf } from '../../src/nodes/image-store/catalogue.ts';
 
 const here = import.meta.dirname;
 const built = join(here, '..', '..', 'images', 'built');

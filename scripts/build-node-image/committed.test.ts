@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import committed from '../../images/committed.json' with { type: 'json' };
-import { madeFrom, programs } from '../../src/cri/docker/agent/program.ts';
+import { madeFrom, programs } from '../../src/nodes/docker/agent/program.ts';
 import { filesBelow, images, recipeHash, root } from './context.mjs';
 
 const records: Record<string, { content: string; builtUsing?: string }> = committed.binaries;

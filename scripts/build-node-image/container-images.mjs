@@ -1,11 +1,11 @@
 // Container images as an OCI image layout: images/containers/*/recipe.json say which layers there are and which images consist of them. Images share
 // layers, so that a further name or tag costs two small documents.
 //
-// What the page's registry (src/image-store/catalogue.ts) needs to know of an image stands in the annotations of its manifest.
+// What the page's registry (src/nodes/image-store/catalogue.ts) needs to know of an image stands in the annotations of its manifest.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { blobParts } from '../../src/image-store/blob-parts.ts';
+import { blobParts } from '../../src/nodes/image-store/blob-parts.ts';
 import { images, isCached, sha256, writeAtomically } from './context.mjs';
 import { buildLayer, planLayer, upstreamVersion } from './layers.mjs';
 import { chain, isSlow, layersOf, readRecipes } from './recipes.ts';

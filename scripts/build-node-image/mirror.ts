@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EnvHttpProxyAgent, fetch } from 'undici';
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import { indexText } from '../../src/package-managers/apt/deb.ts';
 import { indexHash } from '../../src/package-managers/apt/release.ts';
 import type { MirrorSettings } from './apt-config.ts';

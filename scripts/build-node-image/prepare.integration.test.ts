@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { unpackBytes } from '../../src/image-store/decompress.ts';
-import { skipIf } from '../../src/lib/testing/skip.ts';
-import { noImage } from '../../src/machine/testing/image.ts';
+import { skipIf } from '../../src/base/lib/testing/skip.ts';
+import { unpackBytes } from '../../src/nodes/image-store/decompress.ts';
+import { noImage } from '../../src/nodes/machine/testing/image.ts';
 import { Tree } from './archive.ts';
 import { images } from './context.mjs';
 import { neededLibraries, prelink, stubLibrary } from './elf.ts';

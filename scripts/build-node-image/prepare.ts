@@ -1,9 +1,9 @@
 // Runs a layer's prepare.sh on the built node, in v86. It creates once what every container would otherwise create at its first start, such as a database's system tables.
 
 import { readFileSync } from 'node:fs';
-import { unpackBytes } from '../../src/image-store/decompress.ts';
-import { Machine } from '../../src/machine/machine.ts';
-import { builtImage } from '../../src/machine/testing/image.ts';
+import { unpackBytes } from '../../src/nodes/image-store/decompress.ts';
+import { Machine } from '../../src/nodes/machine/machine.ts';
+import { builtImage } from '../../src/nodes/machine/testing/image.ts';
 import { Tree, tar } from './archive.ts';
 
 const timeoutMinutes = 45;

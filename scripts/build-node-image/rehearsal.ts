@@ -3,23 +3,23 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { EndpointSlice, Service } from '../../src/api/generated/types.ts';
-import { plainContainer, plainSandbox } from '../../src/cri/plain-config.ts';
-import { PodSandboxes } from '../../src/cri/v86/containers/pod-sandboxes.ts';
-import { V86Os } from '../../src/cri/v86/os.ts';
-import { V86Runtime } from '../../src/cri/v86/runtime.ts';
-import { LocalNetwork } from '../../src/env/node/local-network.ts';
-import { createNodeEnv } from '../../src/env/node/node-env.ts';
-import { ScaledClock } from '../../src/env/scaled-clock.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { BundledRegistry } from '../../src/image-store/bundled-registry.ts';
-import { ImageStore } from '../../src/image-store/image-store.ts';
-import { toBytes } from '../../src/lib/encoding/bytes.ts';
-import { createEmulator } from '../../src/machine/emulator/emulator.ts';
-import type { NodeImage } from '../../src/machine/image.ts';
-import { Machine } from '../../src/machine/machine.ts';
-import { nftablesBackend } from '../../src/proxy/nftables/backend.ts';
-import { routesOf } from '../../src/proxy/routes.ts';
+import { LocalNetwork } from '../../src/base/env/node/local-network.ts';
+import { createNodeEnv } from '../../src/base/env/node/node-env.ts';
+import { ScaledClock } from '../../src/base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../src/base/env/simulated/memory-disk.ts';
+import { toBytes } from '../../src/base/lib/encoding/bytes.ts';
+import type { EndpointSlice, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { plainContainer, plainSandbox } from '../../src/kubernetes/cri/plain-config.ts';
+import { nftablesBackend } from '../../src/kubernetes/proxy/nftables/backend.ts';
+import { routesOf } from '../../src/kubernetes/proxy/routes.ts';
+import { BundledRegistry } from '../../src/nodes/image-store/bundled-registry.ts';
+import { ImageStore } from '../../src/nodes/image-store/image-store.ts';
+import { createEmulator } from '../../src/nodes/machine/emulator/emulator.ts';
+import type { NodeImage } from '../../src/nodes/machine/image.ts';
+import { Machine } from '../../src/nodes/machine/machine.ts';
+import { PodSandboxes } from '../../src/nodes/v86/containers/pod-sandboxes.ts';
+import { V86Os } from '../../src/nodes/v86/os.ts';
+import { V86Runtime } from '../../src/nodes/v86/runtime.ts';
 
 interface Node {
   /** 1 or 2. */

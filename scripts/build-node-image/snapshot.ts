@@ -5,15 +5,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Zstd } from '@hpcc-js/wasm-zstd';
-import { applyNftables } from '../../src/cri/v86/network/nftables.ts';
-import { unpackBytes } from '../../src/image-store/decompress.ts';
-import { streamOf } from '../../src/lib/encoding/bytes.ts';
-import { checksum } from '../../src/lib/encoding/checksum.ts';
-import { Agent } from '../../src/machine/agent.ts';
-import { createEmulator } from '../../src/machine/emulator/emulator.ts';
-import type { NodeImageManifest } from '../../src/machine/image.ts';
-import { packColdPages, splitColdPages } from '../../src/machine/snapshot/cold-pages.ts';
-import { splitState } from '../../src/machine/snapshot/saved-state.ts';
+import { streamOf } from '../../src/base/lib/encoding/bytes.ts';
+import { checksum } from '../../src/base/lib/encoding/checksum.ts';
+import { unpackBytes } from '../../src/nodes/image-store/decompress.ts';
+import { Agent } from '../../src/nodes/machine/agent.ts';
+import { createEmulator } from '../../src/nodes/machine/emulator/emulator.ts';
+import type { NodeImageManifest } from '../../src/nodes/machine/image.ts';
+import { packColdPages, splitColdPages } from '../../src/nodes/machine/snapshot/cold-pages.ts';
+import { splitState } from '../../src/nodes/machine/snapshot/saved-state.ts';
+import { applyNftables } from '../../src/nodes/v86/network/nftables.ts';
 import { usedPages } from './rehearsal.ts';
 
 const [
@@ -81,7 +81,7 @@ async function shell(script: string): Promise<string> {
   return text;
 }
 
-// layers of popular images, unpacked where cri/v86 looks for them
+// layers of popular images, unpacked where src/nodes/v86 looks for them
 interface Descriptor {
   digest: string;
   annotations?: Record<string, string>;

@@ -13,7 +13,7 @@ test('npm start’s server can be bundled first', () => {
   onTestFinished(() => rmSync(clone, { recursive: true, force: true }));
   for (const name of ['package.json', 'tsconfig.json', 'scripts', 'src', 'workers'])
     copyTree(join(root, name), join(clone, name));
-  rmSync(join(clone, 'src', 'api', 'generated'), { recursive: true, force: true });
+  rmSync(join(clone, 'src', 'kubernetes', 'api', 'generated'), { recursive: true, force: true });
   // A real directory, because bundles are cached in it.
   mkdirSync(join(clone, 'node_modules'));
   for (const name of readdirSync(join(root, 'node_modules')))

@@ -75,7 +75,7 @@ export async function bundle(entry) {
     // never made yet
   }
   // a fresh clone does not have them, and a bundle may be the first thing that is made there
-  if (!existsSync(join(root, 'src', 'api', 'generated', 'schema.ts'))) await ensureGenerated();
+  if (!existsSync(join(root, 'src', 'kubernetes', 'api', 'generated', 'schema.ts'))) await ensureGenerated();
   const { build } = await import('esbuild');
   mkdirSync(folder, { recursive: true });
   const { metafile, outputFiles } = await build({

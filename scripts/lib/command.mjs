@@ -24,7 +24,7 @@ export async function buildCommand(outDir = join(root, 'cli'), { headless = fals
       emptyOutDir: true,
       target: 'node26',
       rolldownOptions: {
-        input: { drydock: 'src/cli/main.ts', cluster: 'src/bridge/library/index.ts' },
+        input: { drydock: 'src/cli/main.ts', cluster: 'src/cli/bridge/library/index.ts' },
         output: {
           entryFileNames: '[name].mjs',
           chunkFileNames: '[name]-[hash].mjs',

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { needsPosix } from '../../src/lib/testing/posix.ts';
+import { needsPosix } from '../../src/base/lib/testing/posix.ts';
 import { copyTree } from './copy.mjs';
 
 function folders() {

@@ -95,7 +95,7 @@ export async function ensureDependencies() {
   writeFileSync(stamp, wanted);
 }
 
-/** Generates src/api/generated unless it is newer than what it is made from. */
+/** Generates src/kubernetes/api/generated unless it is newer than what it is made from. */
 export async function ensureGenerated() {
   await must(process.execPath, [join('scripts', 'generate-api.mjs')]);
 }

@@ -7,7 +7,7 @@ import type { Plugin } from 'vite';
 import { closure } from './merge-chunks.ts';
 
 const ofCommand = /\/src\/cli\/dispatch\.ts$/;
-const ofCluster = /\/src\/bridge\/library\/(index|real-time|virtual-time)\.ts$/;
+const ofCluster = /\/src\/cli\/bridge\/library\/(index|real-time|virtual-time)\.ts$/;
 
 export function startChunks(): Plugin {
   const groups = new Map<string, string>();

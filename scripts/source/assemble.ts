@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import { filesBelow, root, sha256, writeAtomically } from '../build-node-image/context.mjs';
 import { type Inventory, type Origins, resolveSources } from './resolve.ts';
 

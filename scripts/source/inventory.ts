@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import committed from '../../images/committed.json' with { type: 'json' };
-import * as mbedtls from '../../src/lib/tls/mbedtls/program.ts';
+import * as mbedtls from '../../src/base/lib/tls/mbedtls/program.ts';
 import * as utilities from '../../src/shell/wasm/programs/manifest.ts';
 import { inputsHash } from '../build-node-image/inputs.ts';
 import { type Inventory, type PackageVersion, parseBuiltUsing } from './resolve.ts';

@@ -1,6 +1,6 @@
 // Finds the source packages of exact package versions.
 
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import { checksums, field } from '../../src/package-managers/apt/deb.ts';
 import type { Mirror } from '../build-node-image/mirror.ts';
 import { findInSnapshots } from './snapshot-service.ts';

@@ -2,8 +2,8 @@
 
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { sleep } from '../../src/env/clock.ts';
-import { Simulation } from '../../src/env/simulated/simulation.ts';
+import { sleep } from '../../src/base/env/clock.ts';
+import { Simulation } from '../../src/base/env/simulated/simulation.ts';
 import { coreFiles } from './core.ts';
 import { costOf, readDurations } from './durations.ts';
 import { schedule } from './schedule.ts';

@@ -2,7 +2,7 @@
 
 import { withImporters } from './imports.ts';
 
-const testEngine = 'src/cri/docker/testing/engine.ts';
+const testEngine = 'src/nodes/docker/testing/engine.ts';
 
 export function dockerTestFiles(sources: Map<string, string>) {
   const files = withImporters(sources, [testEngine]);

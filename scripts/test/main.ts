@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import { root } from '../lib/run.mjs';
 import { identifySources, openCheckpoints } from './checkpoints.ts';
 import { readDurations, updateDurations, writeDurations } from './durations.ts';

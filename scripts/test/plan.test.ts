@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { skipIf } from '../../src/lib/testing/skip.ts';
+import { skipIf } from '../../src/base/lib/testing/skip.ts';
 import { limitToChanges } from './changed.ts';
 import { coreFiles } from './core.ts';
 import { readDurations } from './durations.ts';
@@ -64,17 +64,17 @@ test('--changed limits the checks to the changed files, unless the configuration
   const { steps } = await plan('--quick');
   const commandsFor = (...changed: string[]) =>
     Object.fromEntries(limitToChanges(steps, changed).map(({ name, command }) => [name, command.join(' ')]));
-  const source = 'src/controllers/registry.ts';
+  const source = 'src/kubernetes/controllers/registry.ts';
   expect(commandsFor(source, 'README.md')).toEqual({
-    unit: expect.stringMatching(' src/bridge/headless/etcd.test.ts .* test/compatibility/docs.test.ts'),
+    unit: expect.stringMatching(' src/cli/bridge/headless/etcd.test.ts .* test/compatibility/docs.test.ts'),
     lint: expect.stringMatching(`unmatched ./${source} ./README.md$`),
     layers: `depcruise --config .dependency-cruiser.cjs ./${source}`,
     svelte: expect.any(String),
     knip: 'knip',
-    slow: 'vitest run --project slow src/controllers/all-controllers.slow.test.ts',
+    slow: 'vitest run --project slow src/kubernetes/controllers/all-controllers.slow.test.ts',
   });
   expect(commandsFor(source, 'src/ui/app/App.svelte').markup).toBe('prettier --check --cache ./src/ui/app/App.svelte');
-  expect(commandsFor(source).unit).not.toContain('src/etcd/');
+  expect(commandsFor(source).unit).not.toContain('src/kubernetes/etcd/');
   expect(commandsFor('lessons/helm/lesson.md').unit).toContain('test/compatibility/lessons.test.ts');
   for (const other of ['vite.config.ts', 'src/deleted.ts'])
     expect(commandsFor(source, other)).toMatchObject({ unit: 'vitest run --project unit', slow: expect.any(String) });

@@ -2,9 +2,9 @@
 
 import { readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
-import { type EngineKind, engineKinds } from '../../src/cri/docker/testing/engine-kinds.ts';
-import { isExplorable } from '../../src/explore/assignments.ts';
+import { isExplorable } from '../../src/experiments/explore/assignments.ts';
 import { examNames } from '../../src/lessons/exams/curricula.ts';
+import { type EngineKind, engineKinds } from '../../src/nodes/docker/testing/engine-kinds.ts';
 import { snippetFiles } from '../../test/fixtures/corpus/snippets.ts';
 import { lessonFolders, loadTaskFolder, taskFolders } from '../lib/lesson-folders.ts';
 import { root } from '../lib/run.mjs';
@@ -42,7 +42,7 @@ const spec = (name: string) => `test/e2e/${name}.spec.ts`;
 const packageSpecs = ['package', 'export', 'first-visit'].map(spec);
 const sources = readSources();
 const dockerFiles = dockerTestFiles(sources);
-const imageTests = 'src/image-store/image-set.integration.test.ts';
+const imageTests = 'src/nodes/image-store/image-set.integration.test.ts';
 const prometheusTests = 'test/integration/addons/prometheus/linux.integration.test.ts';
 const windowsTests = 'test/integration/windows/wine.integration.test.ts';
 const corpusTitle = 'pasted snippets of';
@@ -102,7 +102,7 @@ export function releaseSteps(seed?: number): Step[] {
   // the full tier has seed 7
   const lessonSeeds = seed === undefined ? ['--from=7'] : sample(['--seed=8', '--seed=9'], 1, seed);
   const docker = [
-    inPage(...vitest('integration', 'src/cri/docker/', ...dockerFiles.integration)),
+    inPage(...vitest('integration', 'src/nodes/docker/', ...dockerFiles.integration)),
     inPage(...vitest('conformance', ...dockerFiles.conformance)),
     playwright(...dockerFiles.specs),
   ];
@@ -172,6 +172,6 @@ export function releaseSteps(seed?: number): Step[] {
     step('busy', { ...inPage('test/suites/busy/run.ts', ...(seed === undefined ? [] : ['0', '4'])), exclusive: true }),
   ];
   if (seed === undefined) return steps;
-  // `busy` draws its lesson from it, and Vitest files skip by it: see src/lib/testing/skip.ts
+  // `busy` draws its lesson from it, and Vitest files skip by it: see src/base/lib/testing/skip.ts
   return steps.map((each) => ({ ...each, env: { ...each.env, DRYDOCK_TEST_SEED: String(seed) } }));
 }

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { skipIf } from '../../src/lib/testing/skip.ts';
+import { skipIf } from '../../src/base/lib/testing/skip.ts';
 import { identifySources, openCheckpoints } from './checkpoints.ts';
 import { type RunOptions, runSteps } from './run-steps.ts';
 import type { Step } from './step.ts';

@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import { unexpectedSkips } from './report.ts';
 import { runStep, type StepOptions } from './run-step.ts';

@@ -1,9 +1,9 @@
 // An add-on's registry entry. Entries are always loaded, so they hold only names and `import()` calls.
 
-import type { KubernetesObject, Resource } from '../client/index.ts';
-import type { RestClient } from '../client/rest/rest-client.ts';
-import type { ContainerHost } from '../cri/hosted-container.ts';
-import type { Env } from '../env/env.ts';
+import type { Env } from '../base/env/env.ts';
+import type { KubernetesObject, Resource } from '../kubernetes/client/index.ts';
+import type { RestClient } from '../kubernetes/client/rest/rest-client.ts';
+import type { ContainerHost } from '../kubernetes/cri/hosted-container.ts';
 
 /** The logic of a hosted container. Resolves once it has started, and runs until `host.signal` aborts. */
 export type Program = (env: Env, host: ContainerHost, apiServer: string) => Promise<void>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../env/simulated/simulation.ts';
+import { Simulation } from '../base/env/simulated/simulation.ts';
 import { podClient } from './pod-client.ts';
 
 test('is idle between requests, and rereads its token when that is refused', async () => {

@@ -1,10 +1,10 @@
 // An API client that authenticates as its pod, rereading the mounted token as the kubelet rotates it.
 
-import { RestClient } from '../client/index.ts';
-import type { ContainerHost } from '../cri/hosted-container.ts';
-import { every } from '../env/clock.ts';
-import type { Env } from '../env/env.ts';
-import { heartbeatClock } from '../env/heartbeat.ts';
+import { every } from '../base/env/clock.ts';
+import type { Env } from '../base/env/env.ts';
+import { heartbeatClock } from '../base/env/heartbeat.ts';
+import { RestClient } from '../kubernetes/client/index.ts';
+import type { ContainerHost } from '../kubernetes/cri/hosted-container.ts';
 
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 const rereadIntervalMs = 60_000;

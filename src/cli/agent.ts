@@ -1,16 +1,16 @@
 // `drydock agent`: offers this machine's Docker Engine to a page served by another machine.
 
 import { join } from 'node:path';
-import { openAgentServer } from '../bridge/docker/agent/agent.ts';
-import { defaultAgentPort } from '../bridge/docker/agent/agents.ts';
-import { openDockerLog } from '../bridge/docker/docker-log.ts';
-import { stateDirectory } from '../bridge/files/state-directory.ts';
-import { hostNamesFor } from '../bridge/gateway/serving-names.ts';
-import { isLoopback } from '../bridge/site/hosts.ts';
-import { DockerClient } from '../cri/docker/client/client.ts';
-import { planOf } from '../cri/docker/host/plan.ts';
-import { describeHostAccess } from '../cri/docker/settings.ts';
-import { ScaledClock } from '../env/scaled-clock.ts';
+import { ScaledClock } from '../base/env/scaled-clock.ts';
+import { DockerClient } from '../nodes/docker/client/client.ts';
+import { planOf } from '../nodes/docker/host/plan.ts';
+import { describeHostAccess } from '../nodes/docker/settings.ts';
+import { openAgentServer } from './bridge/docker/agent/agent.ts';
+import { defaultAgentPort } from './bridge/docker/agent/agents.ts';
+import { openDockerLog } from './bridge/docker/docker-log.ts';
+import { stateDirectory } from './bridge/files/state-directory.ts';
+import { hostNamesFor } from './bridge/gateway/serving-names.ts';
+import { isLoopback } from './bridge/site/hosts.ts';
 import type { Call } from './commands.ts';
 import { readDockerHostFlags } from './docker-flags.ts';
 import { dockerSockets, listenError, optional, portFlag } from './flags.ts';

@@ -1,10 +1,10 @@
 // The start-up message for a page that other machines can open: its URLs and how to accept its certificate.
 
 import { isIPv4 } from 'node:net';
-import { hostNamesFor } from '../bridge/gateway/serving-names.ts';
-import { fingerprintOf, type PageCertificate } from '../bridge/site/certificate.ts';
-import { isLoopback } from '../bridge/site/hosts.ts';
-import { type Site, urlOf } from '../bridge/site/site.ts';
+import { hostNamesFor } from './bridge/gateway/serving-names.ts';
+import { fingerprintOf, type PageCertificate } from './bridge/site/certificate.ts';
+import { isLoopback } from './bridge/site/hosts.ts';
+import { type Site, urlOf } from './bridge/site/site.ts';
 
 /** The server's addresses that are easiest to type. */
 function displayHosts({ names, addresses }: ReturnType<typeof hostNamesFor>): string[] {

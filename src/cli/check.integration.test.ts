@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { beforeAll, expect } from 'vitest';
 import { buildCommand } from '../../scripts/lib/command.mjs';
-import { fullOnly, releaseOnly, skipIf } from '../lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../base/lib/testing/skip.ts';
 import { exampleCourse } from './course/example.ts';
 import { writeFiles } from './course/testing/workspace.ts';
 

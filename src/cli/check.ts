@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Flags } from '../command/flags.ts';
-import { messageOf } from '../lib/errors.ts';
-import { builtSite } from './built-site.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { builtSite } from './bridge/site/built-site.ts';
 import type { Job, Nodes } from './check/job.ts';
 import { linuxNeedOfFiles } from './check/linux-needs.ts';
 import { Report } from './check/report.ts';

@@ -1,17 +1,17 @@
 // `drydock class`: serves the page on the local network, with a progress board for the teacher.
 
 import { existsSync } from 'node:fs';
-import { classRoute } from '../bridge/classroom/routes.ts';
-import { boardsDirectory, eraseBoards, openClass } from '../bridge/classroom/storage.ts';
-import { lockDirectory } from '../bridge/files/directory-lock.ts';
-import { stateDirectory } from '../bridge/files/state-directory.ts';
-import { pageCertificate } from '../bridge/site/certificate.ts';
-import { isLoopback } from '../bridge/site/hosts.ts';
-import { routes } from '../bridge/site/routes.ts';
-import { openSite } from '../bridge/site/site.ts';
-import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
+import { ScaledClock, wallNow } from '../base/env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
-import { builtSite } from './built-site.ts';
+import { classRoute } from './bridge/classroom/routes.ts';
+import { boardsDirectory, eraseBoards, openClass } from './bridge/classroom/storage.ts';
+import { lockDirectory } from './bridge/files/directory-lock.ts';
+import { stateDirectory } from './bridge/files/state-directory.ts';
+import { builtSite } from './bridge/site/built-site.ts';
+import { pageCertificate } from './bridge/site/certificate.ts';
+import { isLoopback } from './bridge/site/hosts.ts';
+import { routes } from './bridge/site/routes.ts';
+import { openSite } from './bridge/site/site.ts';
 import type { Call } from './commands.ts';
 import { listenError } from './flags.ts';
 import { recordAddresses } from './last-address.ts';

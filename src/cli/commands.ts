@@ -1,10 +1,10 @@
 // The subcommands and flags of `drydock`. Each implementation is loaded on demand, which keeps --help quick.
 
 import { pageCommands } from '#page-commands';
-import { array, bool, duration, type Flags, int, strings, text } from '../command/flags.ts';
-import type { CommandNode } from '../command/tree.ts';
-import { commandFlags, commandNotes, exploreFlags, exploreNotes } from '../explore/flag-specs.ts';
-import { whatIfFlags } from '../whatif/flag-specs.ts';
+import { array, bool, duration, type Flags, int, strings, text } from '../base/command/flags.ts';
+import type { CommandNode } from '../base/command/tree.ts';
+import { commandFlags, commandNotes, exploreFlags, exploreNotes } from '../experiments/explore/flag-specs.ts';
+import { whatIfFlags } from '../experiments/whatif/flag-specs.ts';
 
 export interface Call {
   flags: Flags;

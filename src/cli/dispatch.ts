@@ -1,10 +1,10 @@
 // Parses a command line of `drydock`, and runs its subcommand.
 
-import { findCall } from '../command/call.ts';
-import { CliError } from '../command/errors.ts';
-import type { Flags } from '../command/flags.ts';
-import { messageOf } from '../lib/errors.ts';
-import { version } from '../lib/version.ts';
+import { findCall } from '../base/command/call.ts';
+import { CliError } from '../base/command/errors.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { version } from '../base/lib/version.ts';
 import { type Call, type Command, drydock } from './commands.ts';
 
 /** Sets the call's flags, and returns its operands. Throws CliError. */

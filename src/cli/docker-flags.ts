@@ -1,12 +1,12 @@
 // The flags that the commands with Docker nodes share.
 
 import { join } from 'node:path';
-import { isDns1123Label } from '../api/names.ts';
-import { commandLine } from '../bridge/up/command-line.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { maxPort } from '../base/lib/integer-limits.ts';
 import { maxDockerNodes } from '../cluster/config/docker-cluster.ts';
-import type { Flags } from '../command/flags.ts';
-import { type BundledImages, type DockerSettings, hostAccessFlag } from '../cri/docker/settings.ts';
-import { maxPort } from '../lib/integer-limits.ts';
+import { isDns1123Label } from '../kubernetes/api/names.ts';
+import { type BundledImages, type DockerSettings, hostAccessFlag } from '../nodes/docker/settings.ts';
+import { commandLine } from './bridge/up/command-line.ts';
 import { wholeNumber } from './flags.ts';
 
 /** Throws if a value is neither a namespace nor, by itself, true or false. */

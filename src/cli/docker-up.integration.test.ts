@@ -6,12 +6,12 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { clusterLabelOf } from '../bridge/up/state.ts';
-import { contentsOf, finished, siteWithoutPage, type TestUser, testUser } from '../bridge/up/testing/up-command.ts';
-import { clusterLabel, kindLabel } from '../cri/docker/client/labels.ts';
-import { noEngine, startTestEngine, type TestEngine } from '../cri/docker/testing/engine.ts';
-import { expectPrivateFile } from '../lib/testing/posix.ts';
-import { skipIf } from '../lib/testing/skip.ts';
+import { expectPrivateFile } from '../base/lib/testing/posix.ts';
+import { skipIf } from '../base/lib/testing/skip.ts';
+import { clusterLabel, kindLabel } from '../nodes/docker/client/labels.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../nodes/docker/testing/engine.ts';
+import { clusterLabelOf } from './bridge/up/state.ts';
+import { contentsOf, finished, siteWithoutPage, type TestUser, testUser } from './bridge/up/testing/up-command.ts';
 
 const patiently = { timeout: 90_000, interval: 200 };
 

@@ -1,10 +1,10 @@
 // The facts in the report of `drydock doctor`. People publish it, so it names neither them nor their computer.
 
 import { homedir, release, type } from 'node:os';
-import type { EngineInfo } from '../bridge/docker/engine/support.ts';
-import type { EngineVersion } from '../cri/docker/client/client.ts';
-import { pluralize } from '../lib/pluralize.ts';
-import { version } from '../lib/version.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { version } from '../base/lib/version.ts';
+import type { EngineVersion } from '../nodes/docker/client/client.ts';
+import type { EngineInfo } from './bridge/docker/engine/support.ts';
 
 /** More fields of GET /info. Engines other than Docker's lack some. */
 export interface EngineDetails extends EngineInfo {

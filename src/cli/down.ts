@@ -1,20 +1,20 @@
 // `drydock down`: stops the cluster of `drydock up`, and removes what it has created.
 
 import { existsSync, rmSync } from 'node:fs';
-import { openDockerLog } from '../bridge/docker/docker-log.ts';
-import { findEngine } from '../bridge/docker/engine/find.ts';
-import { lockEngine } from '../bridge/docker/engine/lock.ts';
-import { hasContext, removeContext, userKubeconfig } from '../bridge/site/user-kubeconfig.ts';
-import { stopRunning } from '../bridge/up/background.ts';
-import { commandLine } from '../bridge/up/command-line.ts';
-import { type Inventory, takeInventory } from '../bridge/up/inventory.ts';
-import { downSignal } from '../bridge/up/lock.ts';
-import { removeFromEngine } from '../bridge/up/remove.ts';
-import { type ClusterState, contextName, UpFiles } from '../bridge/up/state.ts';
-import { DockerClient } from '../cri/docker/client/client.ts';
-import { realClock } from '../env/scaled-clock.ts';
-import { messageOf } from '../lib/errors.ts';
-import { pluralize } from '../lib/pluralize.ts';
+import { realClock } from '../base/env/scaled-clock.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { DockerClient } from '../nodes/docker/client/client.ts';
+import { openDockerLog } from './bridge/docker/docker-log.ts';
+import { findEngine } from './bridge/docker/engine/find.ts';
+import { lockEngine } from './bridge/docker/engine/lock.ts';
+import { hasContext, removeContext, userKubeconfig } from './bridge/site/user-kubeconfig.ts';
+import { stopRunning } from './bridge/up/background.ts';
+import { commandLine } from './bridge/up/command-line.ts';
+import { type Inventory, takeInventory } from './bridge/up/inventory.ts';
+import { downSignal } from './bridge/up/lock.ts';
+import { removeFromEngine } from './bridge/up/remove.ts';
+import { type ClusterState, contextName, UpFiles } from './bridge/up/state.ts';
 import type { Call } from './commands.ts';
 import { downDataDir } from './serve-down.ts';
 import { readDownFlags } from './up-flags.ts';

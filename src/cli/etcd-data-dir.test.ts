@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockDirectory } from '../bridge/files/directory-lock.ts';
+import { lockDirectory } from './bridge/files/directory-lock.ts';
 import { takeDataDir } from './etcd-data-dir.ts';
 
 test('drydock serve and drydock etcd cannot share a data directory', async () => {

@@ -2,8 +2,8 @@
 
 import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Lock, lockDirectory } from '../bridge/files/directory-lock.ts';
-import { messageOf } from '../lib/errors.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { type Lock, lockDirectory } from './bridge/files/directory-lock.ts';
 import { StartError } from './etcd-flags.ts';
 
 const reasons: Record<string, string> = {

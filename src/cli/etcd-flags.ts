@@ -1,8 +1,8 @@
 // The flags of `drydock etcd`.
 
-import { CliError } from '../command/errors.ts';
-import type { Flags } from '../command/flags.ts';
-import { maxPort } from '../lib/integer-limits.ts';
+import { CliError } from '../base/command/errors.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { maxPort } from '../base/lib/integer-limits.ts';
 import { optional, portFlag, wholeNumber } from './flags.ts';
 
 export interface EtcdFlags {

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { needsPosix } from '../lib/testing/posix.ts';
+import { needsPosix } from '../base/lib/testing/posix.ts';
 
 // The first test may have to bundle the command.
 vi.setConfig({ testTimeout: 300_000 });
@@ -31,7 +31,7 @@ function explore(...args: string[]) {
 }
 
 test('a failure is reported with the log of the command', async () => {
-  const command = [process.execPath, resolve('src/bridge/explore/testing/controller.ts'), '--strict'];
+  const command = [process.execPath, resolve('src/cli/bridge/explore/testing/controller.ts'), '--strict'];
   const { code, stdout, leftovers } = await explore('--quiet-period=500ms', '--threads=2', '--', ...command).result;
   expect({ code, leftovers }).toEqual({ code: 1, leftovers: [] });
   expect(stdout).toContain('It cannot continue: it exits with code 1 after every restart.');

@@ -1,12 +1,12 @@
 // `drydock explore -- COMMAND`: tries every fault on a controller in any language, in real time.
 
-import { openCommandPool } from '../bridge/explore/command-pool.ts';
-import type { Flags } from '../command/flags.ts';
-import { exitCodeOf, runRequest } from '../explore/command.ts';
-import { commandDefaults } from '../explore/flag-specs.ts';
-import { readRequest } from '../explore/flags.ts';
-import { readScenario } from '../explore/input.ts';
-import { eraseLine } from '../whatif/command.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { exitCodeOf, runRequest } from '../experiments/explore/command.ts';
+import { commandDefaults } from '../experiments/explore/flag-specs.ts';
+import { readRequest } from '../experiments/explore/flags.ts';
+import { readScenario } from '../experiments/explore/input.ts';
+import { eraseLine } from '../experiments/whatif/command.ts';
+import { openCommandPool } from './bridge/explore/command-pool.ts';
 import { wholeNumber } from './flags.ts';
 import { parseRequest, runReportCommand } from './report-command.ts';
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { exampleFiles, exampleToken } from '../explore/testing/manual-example.ts';
+import { exampleFiles, exampleToken } from '../experiments/explore/testing/manual-example.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
 

@@ -1,10 +1,10 @@
 // `drydock explore`: tries every fault on a controller, in simulations on worker threads.
 
 import { availableParallelism } from 'node:os';
-import { CliError } from '../command/errors.ts';
-import { exitCodeOf, runRequest } from '../explore/command.ts';
-import { readRequest } from '../explore/flags.ts';
-import { readProgram, readScenario } from '../explore/input.ts';
+import { CliError } from '../base/command/errors.ts';
+import { exitCodeOf, runRequest } from '../experiments/explore/command.ts';
+import { readRequest } from '../experiments/explore/flags.ts';
+import { readProgram, readScenario } from '../experiments/explore/input.ts';
 import type { Call } from './commands.ts';
 import { wholeNumber } from './flags.ts';
 import { parseRequest, runReportCommand } from './report-command.ts';

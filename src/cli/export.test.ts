@@ -2,7 +2,7 @@ import { existsSync, readFileSync, renameSync, rmSync, truncateSync } from 'node
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { pack } from '../helm/chart/archive.ts';
+import { pack } from '../tools/helm/chart/archive.ts';
 import { listFiles } from './course/folder.ts';
 import { courseOfPage, reportUrlOfPage } from './course/page-files.ts';
 import { maxFileBytes } from './course/site-files.ts';

@@ -2,13 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expandHome } from '../bridge/files/expand-home.ts';
-import { realNow } from '../env/scaled-clock.ts';
+import { realNow } from '../base/env/scaled-clock.ts';
+import { attempt } from '../base/lib/errors.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { parseReportUrl, reportUrlProblem } from '../base/lib/report-url.ts';
 import { lessonsOf } from '../lessons/courses/format.ts';
-import { attempt } from '../lib/errors.ts';
-import { pluralize } from '../lib/pluralize.ts';
-import { parseReportUrl, reportUrlProblem } from '../lib/report-url.ts';
-import { builtSite, warnIfNoNodeImage } from './built-site.ts';
+import { expandHome } from './bridge/files/expand-home.ts';
+import { builtSite, warnIfNoNodeImage } from './bridge/site/built-site.ts';
 import type { Call } from './commands.ts';
 import { isInside, listFiles, resolveInside } from './course/folder.ts';
 import { courseOfPage, plainPageFiles, reportUrlOfPage } from './course/page-files.ts';

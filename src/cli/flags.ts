@@ -1,10 +1,10 @@
 // Validates the values of flags that several subcommands share.
 
 import { findAddon } from '../addons/registry.ts';
-import { agentAddress, isAgent } from '../bridge/docker/agent/agents.ts';
-import { CliError } from '../command/errors.ts';
-import type { Flags } from '../command/flags.ts';
-import { maxPort } from '../lib/integer-limits.ts';
+import { CliError } from '../base/command/errors.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { maxPort } from '../base/lib/integer-limits.ts';
+import { agentAddress, isAgent } from './bridge/docker/agent/agents.ts';
 
 /** Undefined unless the flag is on the command line. */
 export const optional = (flags: Flags, name: string) => (flags.changed(name) ? flags.string(name) : undefined);

@@ -1,9 +1,9 @@
 // Gradescope's results.json, for the files that one student uploaded. It follows Gradescope's autograder specification.
 
 import { basename } from 'node:path';
+import { version } from '../base/lib/version.ts';
 import type { Entry, StageGrade } from '../lessons/assignment-grading/entries.ts';
 import { formatScores } from '../lessons/assignment-grading/outcome.ts';
-import { version } from '../lib/version.ts';
 
 /** Not `hidden`: Gradescope still shows the total, so the specification reserves it for tests without points. */
 export const visibilities = ['visible', 'after_due_date', 'after_published'];

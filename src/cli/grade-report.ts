@@ -1,10 +1,10 @@
 // The output formats and exit codes of `drydock grade`, as documented in docs/reference/cli.md.
 
-import { formatTable } from '../command/tabwriter.ts';
+import { formatTable } from '../base/command/tabwriter.ts';
+import { version } from '../base/lib/version.ts';
 import type { Entry } from '../lessons/assignment-grading/entries.ts';
 import { gradesCsv, stagesPassed } from '../lessons/assignment-grading/grading.ts';
 import { formatScores } from '../lessons/assignment-grading/outcome.ts';
-import { version } from '../lib/version.ts';
 
 const hasPassed = ({ grades }: Entry) => grades?.every(({ failure }) => !failure) ?? false;
 

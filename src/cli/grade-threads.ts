@@ -2,8 +2,8 @@
 
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
-import { every } from '../env/clock.ts';
-import { realClock } from '../env/scaled-clock.ts';
+import { every } from '../base/env/clock.ts';
+import { realClock } from '../base/env/scaled-clock.ts';
 import type { WorkerHost } from '../lessons/assignment-grading/remote-runner.ts';
 
 /** Limits what a program can make the compiler or the simulated cluster allocate. QuickJS has its own limit. */

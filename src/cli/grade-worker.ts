@@ -2,8 +2,8 @@
 
 import { workerData } from 'node:worker_threads';
 import * as Comlink from 'comlink';
-import { createRunner } from '../assignments/runner.ts';
 import { loadEngine } from '../cluster/user-code/sandbox/engine.ts';
+import { createRunner } from '../experiments/assignments/runner.ts';
 
 export async function exposeRunner(): Promise<void> {
   // A broken installation must stop the command, instead of failing every student's stages.

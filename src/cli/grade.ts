@@ -1,13 +1,13 @@
 // `drydock grade`: grades programs and submissions with the page's code, each in a new worker thread.
 
 import { availableParallelism } from 'node:os';
-import { assignments } from '../assignments/registry.ts';
-import { systemRandom } from '../env/system-random.ts';
+import { systemRandom } from '../base/env/system-random.ts';
+import { wrapError } from '../base/lib/errors.ts';
+import { assignments } from '../experiments/assignments/registry.ts';
 import { type Entry, readEntries } from '../lessons/assignment-grading/entries.ts';
 import { grade, randomFirstSeed } from '../lessons/assignment-grading/grading.ts';
 import { maxSeed, printable } from '../lessons/assignment-grading/outcome.ts';
 import { RemoteRunner } from '../lessons/assignment-grading/remote-runner.ts';
-import { wrapError } from '../lib/errors.ts';
 import type { Call } from './commands.ts';
 import { oneOf, wholeNumber } from './flags.ts';
 import { checkReadable, findFiles } from './grade-files.ts';

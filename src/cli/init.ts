@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { withErrorContext } from '../lib/errors.ts';
+import { withErrorContext } from '../base/lib/errors.ts';
 import { exampleCourse } from './course/example.ts';
 import { quotePath } from './quote.ts';
 

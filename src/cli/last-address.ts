@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writePrivateFile } from '../bridge/files/private-file.ts';
-import { stateDirectory } from '../bridge/files/state-directory.ts';
-import { isLoopback } from '../bridge/site/hosts.ts';
-import { attempt } from '../lib/errors.ts';
+import { attempt } from '../base/lib/errors.ts';
+import { writePrivateFile } from './bridge/files/private-file.ts';
+import { stateDirectory } from './bridge/files/state-directory.ts';
+import { isLoopback } from './bridge/site/hosts.ts';
 
 const maxEarlier = 5;
 

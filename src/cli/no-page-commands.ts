@@ -1,6 +1,6 @@
 // "#page-commands" in the headless package.
 
-import { version } from '../lib/version.ts';
+import { version } from '../base/lib/version.ts';
 import type * as commands from './page-commands.ts';
 
 const refuse = (subject: string) => async () => {

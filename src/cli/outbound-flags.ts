@@ -1,7 +1,7 @@
 // The flags that control downloads from registries.
 
-import { readMirror } from '../bridge/outbound/mirrors.ts';
-import type { Flags } from '../command/flags.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { readMirror } from './bridge/outbound/mirrors.ts';
 
 export function readOutboundFlags(flags: Flags) {
   const mirrors = flags

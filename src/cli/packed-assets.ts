@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as assets from '../shell/wasm/assets.ts';
-import { builtSite } from './built-site.ts';
+import { builtSite } from './bridge/site/built-site.ts';
 
 /** The content hash before a file's extension. */
 const assetHash = /-[\w-]{8}(?=\.\w+$)/;

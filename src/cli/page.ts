@@ -1,20 +1,20 @@
 // `drydock`: serves the built page.
 
 import open from 'open';
-import { isAgent } from '../bridge/docker/agent/agents.ts';
-import { expandHome } from '../bridge/files/expand-home.ts';
-import { readAccess } from '../bridge/remote-cluster/kubeconfig.ts';
-import { openRequests } from '../bridge/remote-cluster/requests.ts';
-import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from '../bridge/site/bridged-site.ts';
-import { accessCodeOf, pageCertificate } from '../bridge/site/certificate.ts';
-import { etcdServers } from '../bridge/site/etcd-servers.ts';
-import { isLoopback } from '../bridge/site/hosts.ts';
-import type { SiteOptions } from '../bridge/site/site.ts';
-import type { Flags } from '../command/flags.ts';
-import { timeoutSignal } from '../env/clock.ts';
-import { ScaledClock, wallNow } from '../env/scaled-clock.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { timeoutSignal } from '../base/env/clock.ts';
+import { ScaledClock, wallNow } from '../base/env/scaled-clock.ts';
 import { addressesOf, banner } from './banner.ts';
-import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './built-site.ts';
+import { isAgent } from './bridge/docker/agent/agents.ts';
+import { expandHome } from './bridge/files/expand-home.ts';
+import { readAccess } from './bridge/remote-cluster/kubeconfig.ts';
+import { openRequests } from './bridge/remote-cluster/requests.ts';
+import { type BridgedSite, type BridgedSiteOptions, openBridgedSite } from './bridge/site/bridged-site.ts';
+import { builtSite, checkDirectoryFlag, warnIfNoNodeImage } from './bridge/site/built-site.ts';
+import { accessCodeOf, pageCertificate } from './bridge/site/certificate.ts';
+import { etcdServers } from './bridge/site/etcd-servers.ts';
+import { isLoopback } from './bridge/site/hosts.ts';
+import type { SiteOptions } from './bridge/site/site.ts';
 import type { Call } from './commands.ts';
 import { bundledImagesOf, readDockerHostFlags, readHostAccess } from './docker-flags.ts';
 import { dockerSockets, listenError, optional, portFlag } from './flags.ts';

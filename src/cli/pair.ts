@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
-import { agentAddress, agentsFile, pairWithAgent } from '../bridge/docker/agent/agents.ts';
-import { ScaledClock } from '../env/scaled-clock.ts';
+import { ScaledClock } from '../base/env/scaled-clock.ts';
+import { agentAddress, agentsFile, pairWithAgent } from './bridge/docker/agent/agents.ts';
 
 export async function pair(text: string): Promise<void> {
   const address = agentAddress(text);

@@ -1,4 +1,4 @@
-import { shellQuote } from '../lib/shell-quote.ts';
+import { shellQuote } from '../base/lib/shell-quote.ts';
 
 /** Quotes a path for a command that the user will paste. cmd.exe has no single quotes. */
 export const quotePath = (path: string): string => (process.platform === 'win32' ? `"${path}"` : shellQuote(path));

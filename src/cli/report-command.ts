@@ -1,14 +1,14 @@
 // What `drydock whatif` and `drydock explore` share: they read manifests, print a report, and exit with 2 for bad input.
 
 import { Readable } from 'node:stream';
-import { localFiles } from '../bridge/files/local-files.ts';
-import { CliError } from '../command/errors.ts';
-import type { Flags } from '../command/flags.ts';
-import { messageOf } from '../lib/errors.ts';
-import { errorText, usageExitCode } from '../whatif/command.ts';
-import { limits } from '../whatif/input/limits.ts';
-import type { FileSource } from '../whatif/input/read-manifests.ts';
-import type { Screen } from '../whatif/text/terminal-text.ts';
+import { CliError } from '../base/command/errors.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { errorText, usageExitCode } from '../experiments/whatif/command.ts';
+import { limits } from '../experiments/whatif/input/limits.ts';
+import type { FileSource } from '../experiments/whatif/input/read-manifests.ts';
+import type { Screen } from '../experiments/whatif/text/terminal-text.ts';
+import { localFiles } from './bridge/files/local-files.ts';
 
 /** The width of the report in a pipe or a CI log. */
 const logColumns = 120;

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { needsPosix } from '../lib/testing/posix.ts';
+import { needsPosix } from '../base/lib/testing/posix.ts';
 
 // The first test may have to bundle the command.
 vi.setConfig({ testTimeout: 180_000 });

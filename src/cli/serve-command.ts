@@ -5,7 +5,7 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { isCommandMissing, isWindows, spawnCommand, spawnErrorText } from '../bridge/child/spawn-command.ts';
+import { isCommandMissing, isWindows, spawnCommand, spawnErrorText } from './bridge/child/spawn-command.ts';
 
 /** As in a shell. */
 const notExecutable = 126;

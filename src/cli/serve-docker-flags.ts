@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { stateDirectory } from '../bridge/files/state-directory.ts';
-import type { DockerOptions } from '../bridge/headless/options.ts';
-import type { Flags } from '../command/flags.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { stateDirectory } from './bridge/files/state-directory.ts';
+import type { DockerOptions } from './bridge/headless/options.ts';
 import { bundledImagesOf, readDockerClusterFlags, readDockerHostFlags, readHostAccess } from './docker-flags.ts';
 import { dockerSockets, optional } from './flags.ts';
 

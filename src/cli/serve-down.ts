@@ -1,15 +1,15 @@
 // `drydock down --data-dir`: removes what a persistent cluster of `drydock serve` has on an engine.
 
 import { join } from 'node:path';
-import { openDockerLog } from '../bridge/docker/docker-log.ts';
-import { findEngine } from '../bridge/docker/engine/find.ts';
-import { lockDirectory } from '../bridge/files/directory-lock.ts';
-import { readClusterId } from '../bridge/headless/cluster-id.ts';
-import { takeInventory } from '../bridge/up/inventory.ts';
-import { removeFromEngine } from '../bridge/up/remove.ts';
-import { DockerClient } from '../cri/docker/client/client.ts';
-import { realClock } from '../env/scaled-clock.ts';
-import { pluralize } from '../lib/pluralize.ts';
+import { realClock } from '../base/env/scaled-clock.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { DockerClient } from '../nodes/docker/client/client.ts';
+import { openDockerLog } from './bridge/docker/docker-log.ts';
+import { findEngine } from './bridge/docker/engine/find.ts';
+import { lockDirectory } from './bridge/files/directory-lock.ts';
+import { readClusterId } from './bridge/headless/cluster-id.ts';
+import { takeInventory } from './bridge/up/inventory.ts';
+import { removeFromEngine } from './bridge/up/remove.ts';
 
 /** Leaves the directory's objects alone. Rejects if the cluster is running. */
 export async function downDataDir(dataDir: string, withVolumes: boolean, socketPath = findEngine()): Promise<void> {

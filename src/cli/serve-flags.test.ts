@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readSchedulerFile } from '../bridge/headless/config-files.ts';
-import { parseTokenFile } from '../bridge/headless/options.ts';
+import { readSchedulerFile } from './bridge/headless/config-files.ts';
+import { parseTokenFile } from './bridge/headless/options.ts';
 import { parseFlags } from './dispatch.ts';
 import { readServeOptions } from './serve-flags.ts';
 

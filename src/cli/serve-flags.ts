@@ -1,10 +1,10 @@
 // The flags of `drydock serve`.
 
-import type { ServeOptions } from '../bridge/headless/options.ts';
-import { maxNodes } from '../bridge/headless/pod-cidr.ts';
-import type { Flags } from '../command/flags.ts';
-import { checkControllersForAddons, readControllerList } from '../controllers/controller-list.ts';
-import { unknownProgramPolicies } from '../cri/hollow/unknown-programs.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { checkControllersForAddons, readControllerList } from '../kubernetes/controllers/controller-list.ts';
+import { unknownProgramPolicies } from '../nodes/hollow/unknown-programs.ts';
+import type { ServeOptions } from './bridge/headless/options.ts';
+import { maxNodes } from './bridge/headless/pod-cidr.ts';
 import { addonsFlag, oneOf, optional, portFlag, wholeNumber } from './flags.ts';
 import { readServeDockerFlags } from './serve-docker-flags.ts';
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished } from 'vitest';
-import { needsPosix } from '../lib/testing/posix.ts';
+import { needsPosix } from '../base/lib/testing/posix.ts';
 
 needsPosix('signals').test('Ctrl-C ends a start that waits for etcd', { timeout: 180_000 }, async () => {
   const silentEtcd = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');

@@ -3,16 +3,16 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { waitForDefaultObjects } from '../bridge/docker/default-objects.ts';
-import { writePrivateFile } from '../bridge/files/private-file.ts';
-import { stateDirectory } from '../bridge/files/state-directory.ts';
-import { type Headless, startHeadless } from '../bridge/headless/headless.ts';
-import type { ServeOptions } from '../bridge/headless/options.ts';
-import { waitForEnabledAddons, waitForNodes, waitForServiceAccount } from '../bridge/headless/readiness.ts';
-import { commandLine } from '../bridge/up/command-line.ts';
-import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
-import { realClock, wallNow } from '../env/scaled-clock.ts';
-import { messageOf } from '../lib/errors.ts';
+import { stopTimeWhileSuspended } from '../base/env/dilation/single-thread.ts';
+import { realClock, wallNow } from '../base/env/scaled-clock.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { waitForDefaultObjects } from './bridge/docker/default-objects.ts';
+import { writePrivateFile } from './bridge/files/private-file.ts';
+import { stateDirectory } from './bridge/files/state-directory.ts';
+import { type Headless, startHeadless } from './bridge/headless/headless.ts';
+import type { ServeOptions } from './bridge/headless/options.ts';
+import { waitForEnabledAddons, waitForNodes, waitForServiceAccount } from './bridge/headless/readiness.ts';
+import { commandLine } from './bridge/up/command-line.ts';
 import type { Call } from './commands.ts';
 import { quotePath } from './quote.ts';
 import { exitCodeFor, runCommand } from './serve-command.ts';
@@ -27,9 +27,9 @@ export async function serve({ flags, args: command }: Call): Promise<void> {
   const hasCommand = command.length > 0;
   const options = readServeOptions(flags, hasCommand);
   const { docker } = options;
-  if (docker?.sockets.length === 0) docker.sockets.push((await import('../bridge/docker/engine/find.ts')).findEngine());
+  if (docker?.sockets.length === 0) docker.sockets.push((await import('./bridge/docker/engine/find.ts')).findEngine());
   if (docker && options.dryRun) {
-    for (const line of await (await import('../bridge/headless/docker-plan.ts')).dryRun(options, docker)) print(line);
+    for (const line of await (await import('./bridge/headless/docker-plan.ts')).dryRun(options, docker)) print(line);
     return;
   }
   stopTimeWhileSuspended();
@@ -74,8 +74,8 @@ export async function serve({ flags, args: command }: Call): Promise<void> {
 }
 
 async function preload(cluster: Headless, manifests: string[]): Promise<void> {
-  const { openKubectl } = await import('../bridge/headless/kubectl.ts');
-  const { applyManifests } = await import('../bridge/headless/manifests.ts');
+  const { openKubectl } = await import('./bridge/headless/kubectl.ts');
+  const { applyManifests } = await import('./bridge/headless/manifests.ts');
   await applyManifests(openKubectl(cluster, { fetch: cluster.fetch, clock: cluster.host.timers }), manifests);
 }
 

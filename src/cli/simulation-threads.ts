@@ -2,7 +2,7 @@
 
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
-import { openWorkerPool, type WorkerPool } from '../lib/async/worker-pool.ts';
+import { openWorkerPool, type WorkerPool } from '../base/lib/async/worker-pool.ts';
 
 export const openThreadPool = <Simulator>(
   tool: 'whatif' | 'explore',

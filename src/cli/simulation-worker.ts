@@ -3,8 +3,8 @@
 import * as Comlink from 'comlink';
 
 const simulators = {
-  whatif: async () => (await import('../whatif/experiment/create-simulator.ts')).createSimulator(),
-  explore: async () => (await import('../explore/simulation/create-explorer.ts')).createProgramExplorer(),
+  whatif: async () => (await import('../experiments/whatif/experiment/create-simulator.ts')).createSimulator(),
+  explore: async () => (await import('../experiments/explore/simulation/create-explorer.ts')).createProgramExplorer(),
 };
 
 export async function exposeSimulator(tool: keyof typeof simulators, port: Comlink.Endpoint): Promise<void> {

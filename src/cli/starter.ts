@@ -7,8 +7,8 @@ import operator from '../../lessons/assignment-operator/files/operator.ts?raw';
 import replicaSet from '../../lessons/assignment-replicaset/files/replicaset.ts?raw';
 import rollingUpdate from '../../lessons/assignment-rolling-update/files/rolling-update.ts?raw';
 import scheduler from '../../lessons/assignment-scheduler/files/scheduler.ts?raw';
+import { withErrorContext } from '../base/lib/errors.ts';
 import { editorProject } from '../lessons/assignment-grading/editor-project.ts';
-import { withErrorContext } from '../lib/errors.ts';
 
 const starters = new Map([
   ['replicaset', replicaSet],

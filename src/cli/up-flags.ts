@@ -2,15 +2,15 @@
 
 import { posix, resolve } from 'node:path';
 import { findAddon } from '../addons/registry.ts';
-import { emulationName } from '../api/emulation.ts';
-import { expandHome } from '../bridge/files/expand-home.ts';
-import { userDirectory } from '../bridge/up/command-line.ts';
-import { nodePathProblem } from '../bridge/up/settings/mounts.ts';
-import type { SettingsFlags } from '../bridge/up/settings/settings.ts';
-import type { SiteSettings } from '../bridge/up/state.ts';
-import type { Flags } from '../command/flags.ts';
-import type { NodeMount } from '../cri/docker/settings.ts';
-import { checkDirectoryFlag } from './built-site.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { emulationName } from '../kubernetes/api/emulation.ts';
+import type { NodeMount } from '../nodes/docker/settings.ts';
+import { expandHome } from './bridge/files/expand-home.ts';
+import { checkDirectoryFlag } from './bridge/site/built-site.ts';
+import { userDirectory } from './bridge/up/command-line.ts';
+import { nodePathProblem } from './bridge/up/settings/mounts.ts';
+import type { SettingsFlags } from './bridge/up/settings/settings.ts';
+import type { SiteSettings } from './bridge/up/state.ts';
 import { readDockerClusterFlags } from './docker-flags.ts';
 import { addonsFlag, dockerSockets, optional, portFlag } from './flags.ts';
 import { readOutboundFlags } from './outbound-flags.ts';

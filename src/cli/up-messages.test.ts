@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { UpPlan } from '../bridge/up/plan.ts';
-import { defaultSettings } from '../bridge/up/settings/settings.ts';
-import { UpFiles } from '../bridge/up/state.ts';
-import type { NodeMount } from '../cri/docker/settings.ts';
+import type { NodeMount } from '../nodes/docker/settings.ts';
+import type { UpPlan } from './bridge/up/plan.ts';
+import { defaultSettings } from './bridge/up/settings/settings.ts';
+import { UpFiles } from './bridge/up/state.ts';
 import { describeMovedPorts, describePlan } from './up-messages.ts';
 
 test.each([

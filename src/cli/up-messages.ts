@@ -1,14 +1,14 @@
 // What `drydock up` prints.
 
-import { commandLine } from '../bridge/up/command-line.ts';
-import type { UpPlan } from '../bridge/up/plan.ts';
-import type { Obstacle } from '../bridge/up/readiness.ts';
-import type { Launch } from '../bridge/up/run.ts';
-import { describeSettings } from '../bridge/up/settings/settings.ts';
-import { contextName, type RunningUp, type UpFiles } from '../bridge/up/state.ts';
-import { firstUnprivilegedPort, substituteFor } from '../cri/docker/network/privileged-ports.ts';
-import type { DockerSettings } from '../cri/docker/settings.ts';
-import { pluralize } from '../lib/pluralize.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { firstUnprivilegedPort, substituteFor } from '../nodes/docker/network/privileged-ports.ts';
+import type { DockerSettings } from '../nodes/docker/settings.ts';
+import { commandLine } from './bridge/up/command-line.ts';
+import type { UpPlan } from './bridge/up/plan.ts';
+import type { Obstacle } from './bridge/up/readiness.ts';
+import type { Launch } from './bridge/up/run.ts';
+import { describeSettings } from './bridge/up/settings/settings.ts';
+import { contextName, type RunningUp, type UpFiles } from './bridge/up/state.ts';
 import { quotePath } from './quote.ts';
 
 type Stored = Pick<Launch, 'settings' | 'site' | 'userKubeconfig'>;

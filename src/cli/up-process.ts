@@ -2,16 +2,16 @@
 
 import { once } from 'node:events';
 import { json } from 'node:stream/consumers';
-import { defaultPort } from '../bridge/site/bridged-site.ts';
-import { loopback } from '../bridge/site/tab-proxy.ts';
-import { commandLine } from '../bridge/up/command-line.ts';
-import { downSignal, lockedExitCode, lockedMessage, lockUpFiles } from '../bridge/up/lock.ts';
-import { type Launch, UpRun } from '../bridge/up/run.ts';
-import { UpFiles } from '../bridge/up/state.ts';
-import { stopTimeWhileSuspended } from '../env/dilation/single-thread.ts';
-import { wallNow } from '../env/scaled-clock.ts';
-import { abortable } from '../lib/async/abortable.ts';
-import { messageOf } from '../lib/errors.ts';
+import { stopTimeWhileSuspended } from '../base/env/dilation/single-thread.ts';
+import { wallNow } from '../base/env/scaled-clock.ts';
+import { abortable } from '../base/lib/async/abortable.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { defaultPort } from './bridge/site/bridged-site.ts';
+import { loopback } from './bridge/site/tab-proxy.ts';
+import { commandLine } from './bridge/up/command-line.ts';
+import { downSignal, lockedExitCode, lockedMessage, lockUpFiles } from './bridge/up/lock.ts';
+import { type Launch, UpRun } from './bridge/up/run.ts';
+import { UpFiles } from './bridge/up/state.ts';
 import { bundledImagesOf } from './docker-flags.ts';
 import { listenError } from './flags.ts';
 import { courseOverlay } from './page.ts';

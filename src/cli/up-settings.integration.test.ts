@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Node } from '../api/generated/types.ts';
-import { fetchWithCa } from '../bridge/outbound/tls-client.ts';
-import { finished, testUser } from '../bridge/up/testing/up-command.ts';
-import { noEngine, startTestEngine } from '../cri/docker/testing/engine.ts';
-import { skipIf } from '../lib/testing/skip.ts';
+import { skipIf } from '../base/lib/testing/skip.ts';
+import type { Node } from '../kubernetes/api/generated/types.ts';
+import { noEngine, startTestEngine } from '../nodes/docker/testing/engine.ts';
+import { fetchWithCa } from './bridge/outbound/tls-client.ts';
+import { finished, testUser } from './bridge/up/testing/up-command.ts';
 
 skipIf(noEngine).describe('drydock up --config', { timeout: 400_000 }, () => {
   test("replaces a node's labels but the user's, and keeps the other settings", async () => {

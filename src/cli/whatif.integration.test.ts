@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
-import { manifestText } from '../whatif/testing/files.ts';
-import { deployment, service, spreadOverNodes, statefulSet } from '../whatif/testing/scenarios.ts';
+import { manifestText } from '../experiments/whatif/testing/files.ts';
+import { deployment, service, spreadOverNodes, statefulSet } from '../experiments/whatif/testing/scenarios.ts';
 
 const slow = { timeout: 240_000 };
 const cwd = mkdtempSync(join(tmpdir(), 'drydock-whatif-'));

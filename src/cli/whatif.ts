@@ -1,10 +1,10 @@
 // `drydock whatif`: tries failures on the application in some manifests, in simulations on worker threads.
 
 import { availableParallelism } from 'node:os';
-import type { Flags } from '../command/flags.ts';
-import { exitCodeOf, reportJson, runRequest } from '../whatif/command.ts';
-import { readRequest, type WhatIfRequest } from '../whatif/flags.ts';
-import { renderFailure, renderReport } from '../whatif/text/render-report.ts';
+import type { Flags } from '../base/command/flags.ts';
+import { exitCodeOf, reportJson, runRequest } from '../experiments/whatif/command.ts';
+import { readRequest, type WhatIfRequest } from '../experiments/whatif/flags.ts';
+import { renderFailure, renderReport } from '../experiments/whatif/text/render-report.ts';
 import type { Call } from './commands.ts';
 import { parseRequest, runReportCommand } from './report-command.ts';
 import { openThreadPool } from './simulation-threads.ts';

@@ -1,6 +1,6 @@
 // A terminal session over a channel stream (lib/http/channel-stream.ts), used to reach a node's console.
 
-import { channelStreamType, channels, decodeFrames, encodeFrame } from '../lib/http/channel-stream.ts';
+import { channelStreamType, channels, decodeFrames, encodeFrame } from '../base/lib/http/channel-stream.ts';
 import type { TerminalSession } from './cluster.ts';
 
 type Fetch = (url: string, init?: RequestInit) => Promise<Response>;

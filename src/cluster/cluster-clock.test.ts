@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { setFaultyClock } from '../env/process-faults.ts';
-import { ScaledClock } from '../env/scaled-clock.ts';
-import { monotonic } from '../lib/async/date-steps.ts';
+import { setFaultyClock } from '../base/env/process-faults.ts';
+import { ScaledClock } from '../base/env/scaled-clock.ts';
+import { monotonic } from '../base/lib/async/date-steps.ts';
 import { AdjustableClock } from './cluster-clock.ts';
 
 let clock: AdjustableClock;

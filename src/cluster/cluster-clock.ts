@@ -5,10 +5,10 @@
 // the cluster is paused or hidden; the date steps over the time that the computer withheld, never over a deliberate
 // pause or a slow rate, and never beyond the real date.
 
-import { type Cancel, type Clock, every } from '../env/clock.ts';
-import { dilatedClock } from '../env/dilation/clock.ts';
-import { type ClockSetting, ScaledClock, wallNow } from '../env/scaled-clock.ts';
-import { type DateStep, monotonic, type TimeSync, withStep } from '../lib/async/date-steps.ts';
+import { type Cancel, type Clock, every } from '../base/env/clock.ts';
+import { dilatedClock } from '../base/env/dilation/clock.ts';
+import { type ClockSetting, ScaledClock, wallNow } from '../base/env/scaled-clock.ts';
+import { type DateStep, monotonic, type TimeSync, withStep } from '../base/lib/async/date-steps.ts';
 import type { ClusterClock } from './cluster.ts';
 
 /** The highest fast-forward rate. On an idle machine, Lease renewals and node heartbeats keep up with it. */

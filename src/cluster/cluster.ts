@@ -1,23 +1,23 @@
 // The interface to a running cluster, used by the UI, lessons and tests. assembly/assemble.ts implements
 // it for a cluster that runs its own processes, and link/linked-cluster.ts for one in another tab or process.
 
-import type { RequestRule } from '../apiserver/faults/rule-policy.ts';
-import type { Json } from '../env/env.ts';
-import type { ProcessFaults } from '../env/process-faults.ts';
-import type { Damage } from '../etcd/server/damage.ts';
-import type { Membership } from '../etcd/server/inspect.ts';
-import type { RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
-import type { RecoveryPlan } from '../etcd/server/recovery.ts';
-import type { DateSource } from '../lib/async/date-steps.ts';
-import type { RouterFaults } from '../network/underlay.ts';
-import type { ConductorControls } from '../trace/conductor.ts';
-import type { TraceLog } from '../trace/log.ts';
+import type { Json } from '../base/env/env.ts';
+import type { ProcessFaults } from '../base/env/process-faults.ts';
+import type { DateSource } from '../base/lib/async/date-steps.ts';
+import type { ConductorControls } from '../base/trace/conductor.ts';
+import type { TraceLog } from '../base/trace/log.ts';
+import type { RequestRule } from '../kubernetes/apiserver/faults/rule-policy.ts';
+import type { Damage } from '../kubernetes/etcd/server/damage.ts';
+import type { Membership } from '../kubernetes/etcd/server/inspect.ts';
+import type { RaftRequest, RaftStatus } from '../kubernetes/etcd/server/raft-debugger.ts';
+import type { RecoveryPlan } from '../kubernetes/etcd/server/recovery.ts';
+import type { RouterFaults } from '../nodes/network/underlay.ts';
 import type { BridgeWelcome } from './config/bridge-protocol.ts';
 import type { ClusterConfig, MachineKind, ProcessRole } from './config/config.ts';
 import type { NodeResources } from './config/node-resources.ts';
 
-export type { EntrySummary } from '../etcd/server/entry-summary.ts';
-export type { HeldMessage, RaftRequest, RaftStatus } from '../etcd/server/raft-debugger.ts';
+export type { EntrySummary } from '../kubernetes/etcd/server/entry-summary.ts';
+export type { HeldMessage, RaftRequest, RaftStatus } from '../kubernetes/etcd/server/raft-debugger.ts';
 
 export interface ProcessStatus {
   name: string;

@@ -1,10 +1,10 @@
-// Typed calls to one etcd member (src/etcd/client/member-api.ts), for the layers that may not import `etcd`.
+// Typed calls to one etcd member (src/kubernetes/etcd/client/member-api.ts), for the layers that may not import `etcd`.
 
-import { type MemberApi, memberApi } from '../etcd/client/member-api.ts';
+import { type MemberApi, memberApi } from '../kubernetes/etcd/client/member-api.ts';
 import type { Cluster } from './cluster.ts';
 
-export type { KeyValue, Member } from '../etcd/api/types.ts';
-export { bytesToUtf8, prefixRangeEnd, utf8ToBytes } from '../etcd/bytes.ts';
+export type { KeyValue, Member } from '../kubernetes/etcd/api/types.ts';
+export { bytesToUtf8, prefixRangeEnd, utf8ToBytes } from '../kubernetes/etcd/bytes.ts';
 export { memberApi };
 export type EtcdApi = MemberApi;
 

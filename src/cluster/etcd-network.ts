@@ -1,7 +1,7 @@
 // Connects etcd's clients, such as etcdctl and kubeadm, to the cluster's members.
 
-import { CliError } from '../command/errors.ts';
-import type { EtcdctlIo } from '../etcdctl/io.ts';
+import { CliError } from '../base/command/errors.ts';
+import type { EtcdctlIo } from '../kubernetes/etcdctl/io.ts';
 import type { Cluster, ProcessStatus } from './cluster.ts';
 import { connectNode } from './node-client.ts';
 import { etcdListener, isLocalhost, memberAt, withNodeAddresses } from './static-control-plane/etcd-listener.ts';

@@ -1,6 +1,6 @@
 // Checks the names that are passed to `Cluster.faults`. Each function returns its argument, or throws with the choices.
 
-import { fileServer } from '../machine/file-server/address.ts';
+import { fileServer } from '../nodes/machine/file-server/address.ts';
 import type { Cluster } from './cluster.ts';
 
 export function faultTargets(cluster: Pick<Cluster, 'config' | 'processes'>) {

@@ -1,11 +1,11 @@
 // The client of a node's console (processes/node-console.ts). It works without the API server and the kubelet.
 
-import { fileCalls, type NodeFiles } from '../cri/node-files.ts';
-import type { ContainerRuntime, ExecOptions, Process } from '../cri/runtime.ts';
-import { decodeValue, encodeValue, errorOf } from '../cri/wire/calls.ts';
-import { remoteNode } from '../cri/wire/client.ts';
-import { pipe, remoteProcess } from '../cri/wire/processes.ts';
-import type { Duplex } from '../lib/socket.ts';
+import type { Duplex } from '../base/lib/socket.ts';
+import { fileCalls, type NodeFiles } from '../kubernetes/cri/node-files.ts';
+import type { ContainerRuntime, ExecOptions, Process } from '../kubernetes/cri/runtime.ts';
+import { decodeValue, encodeValue, errorOf } from '../kubernetes/cri/wire/calls.ts';
+import { remoteNode } from '../kubernetes/cri/wire/client.ts';
+import { pipe, remoteProcess } from '../kubernetes/cri/wire/processes.ts';
 import type { Cluster } from './cluster.ts';
 import { allNodes, type MachineKind } from './config/config.ts';
 import type { ClusterPki } from './config/pki.ts';

@@ -2,7 +2,7 @@
 //
 // Invariant: a pair is cut while any cut covers it. The page is not a process and is never cut off.
 
-import { memoize } from '../lib/memoize.ts';
+import { memoize } from '../base/lib/memoize.ts';
 import type { Cut } from './cluster.ts';
 
 export class Partitions {

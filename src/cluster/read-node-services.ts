@@ -1,8 +1,8 @@
 // Reads the report about a node's systemd services from its console, for diagnoses.
 
-import { type Clock, timeoutSignal } from '../env/clock.ts';
-import type { NodeServicesReport } from '../kubelet/service/report.ts';
-import { abortable } from '../lib/async/abortable.ts';
+import { type Clock, timeoutSignal } from '../base/env/clock.ts';
+import { abortable } from '../base/lib/async/abortable.ts';
+import type { NodeServicesReport } from '../kubernetes/kubelet/service/report.ts';
 import type { Cluster } from './cluster.ts';
 import { connectNode } from './node-client.ts';
 

@@ -1,6 +1,6 @@
 // The methods of `Cluster` that are requests on the cluster's network.
 
-import type { Network } from '../env/network.ts';
+import type { Network } from '../base/env/network.ts';
 import { openChannelSession } from './channel-session.ts';
 import type { Cluster } from './cluster.ts';
 import { adminUser, apiServerUrl, type ClusterPlan, consoleTokenHeader, tokenOf } from './config/plan.ts';

@@ -1,6 +1,6 @@
 // Lists the API clients outside the browser that have sent a request in the last few minutes.
 
-import type { Cancel, Clock } from '../env/clock.ts';
+import type { Cancel, Clock } from '../base/env/clock.ts';
 import type { BridgeClient } from './cluster.ts';
 
 /** How long a client counts as active after a request, in ms. */

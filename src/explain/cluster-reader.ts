@@ -1,10 +1,12 @@
 // The inputs of a diagnosis: API objects, containers' last log lines and process states. A ClusterReader reads each at
 // most once, so that a diagnosis is consistent.
 
-import type { ConfigMap, CoreV1Event, Node, ObjectMeta, Pod } from '../api/generated/types.ts';
-import { isEmulatedNode } from '../api/helpers/emulated-node.ts';
-import { qualifiedKind } from '../api/qualified-kind.ts';
-import { getControllerOf } from '../client/controller/owner-references.ts';
+import type { Instant } from '../base/lib/async/date-steps.ts';
+import { qualifiedKind } from '../base/lib/qualified-kind.ts';
+import { shellQuote } from '../base/lib/shell-quote.ts';
+import type { ConfigMap, CoreV1Event, Node, ObjectMeta, Pod } from '../kubernetes/api/generated/types.ts';
+import { isEmulatedNode } from '../kubernetes/api/helpers/emulated-node.ts';
+import { getControllerOf } from '../kubernetes/client/controller/owner-references.ts';
 import type {
   ConnectionAttempt,
   ContainerStorage,
@@ -13,13 +15,11 @@ import type {
   NodeConnectionAttempt,
   PathAccess,
   PodInspection,
-} from '../cri/inspection.ts';
-import type { NodeFiles } from '../cri/node-files.ts';
-import type { ContainerRuntime } from '../cri/runtime.ts';
-import type { NodeServicesReport } from '../kubelet/service/report.ts';
-import type { Instant } from '../lib/async/date-steps.ts';
-import { shellQuote } from '../lib/shell-quote.ts';
-import type { RouterFaults } from '../network/underlay.ts';
+} from '../kubernetes/cri/inspection.ts';
+import type { NodeFiles } from '../kubernetes/cri/node-files.ts';
+import type { ContainerRuntime } from '../kubernetes/cri/runtime.ts';
+import type { NodeServicesReport } from '../kubernetes/kubelet/service/report.ts';
+import type { RouterFaults } from '../nodes/network/underlay.ts';
 import { formatList, namespaceFlag, type ObjectKey } from './explanation.ts';
 import type { FaultState } from './faults/state.ts';
 import type { Rules } from './rules/rule.ts';

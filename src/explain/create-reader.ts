@@ -1,17 +1,17 @@
 // Creates a ClusterReader on an API server. It reads each input at most once, so that a diagnosis is consistent.
 
-import { addonStateKey, addonStatePath } from '../api/addon-state.ts';
-import { isDockerNode } from '../api/docker-nodes.ts';
-import type { ConfigMap, Node, Pod } from '../api/generated/types.ts';
-import { isEmulatedNode } from '../api/helpers/emulated-node.ts';
-import { isReady } from '../api/helpers/readiness.ts';
-import { collectionPath } from '../api/paths.ts';
-import { splitKind } from '../api/qualified-kind.ts';
-import { resources } from '../api/resources.ts';
-import { customKindPath } from '../client/discovery/custom-kinds.ts';
-import { loadModule } from '../env/load-module.ts';
-import type { Instant } from '../lib/async/date-steps.ts';
-import { attempt } from '../lib/errors.ts';
+import { loadModule } from '../base/env/load-module.ts';
+import type { Instant } from '../base/lib/async/date-steps.ts';
+import { attempt } from '../base/lib/errors.ts';
+import { splitKind } from '../base/lib/qualified-kind.ts';
+import { addonStateKey, addonStatePath } from '../kubernetes/api/addon-state.ts';
+import { isDockerNode } from '../kubernetes/api/docker-nodes.ts';
+import type { ConfigMap, Node, Pod } from '../kubernetes/api/generated/types.ts';
+import { isEmulatedNode } from '../kubernetes/api/helpers/emulated-node.ts';
+import { isReady } from '../kubernetes/api/helpers/readiness.ts';
+import { collectionPath } from '../kubernetes/api/paths.ts';
+import { resources } from '../kubernetes/api/resources.ts';
+import { customKindPath } from '../kubernetes/client/discovery/custom-kinds.ts';
 import { type ClusterReader, find, type KubeObject, keyOf, type Process } from './cluster-reader.ts';
 import type { ObjectKey } from './explanation.ts';
 import { apiOutageOf } from './faults/outages.ts';

@@ -1,7 +1,7 @@
 // The result of a diagnosis (summary, supporting facts and suggested fix), and helpers to format it.
 
-import { editDistance } from '../lib/edit-distance.ts';
-import { shellQuote } from '../lib/shell-quote.ts';
+import { editDistance } from '../base/lib/edit-distance.ts';
+import { shellQuote } from '../base/lib/shell-quote.ts';
 import type { Cause } from './causes/cause.ts';
 import type { SpecSource } from './causes/spec-source.ts';
 import type { RecordedFailure } from './evidence/evidence.ts';

@@ -1,8 +1,8 @@
 // Puts the evidence of a diagnosis into words, for the terminal, the inspector and the report.
 
-import { splitKind } from '../api/qualified-kind.ts';
-import { pluralize } from '../lib/pluralize.ts';
-import { shellQuote } from '../lib/shell-quote.ts';
+import { pluralize } from '../base/lib/pluralize.ts';
+import { splitKind } from '../base/lib/qualified-kind.ts';
+import { shellQuote } from '../base/lib/shell-quote.ts';
 import { type Explanation, formatDuration, namespaceFlag, type ObjectKey } from './explanation.ts';
 import {
   type ChangeObservation,

@@ -1,7 +1,7 @@
 // The evidence of a diagnosis: records that a learner can look at on a real cluster too. They hold no interpretation.
 
-import type { CoreV1Event } from '../api/generated/types.ts';
-import type { SocketAddress } from '../cri/inspection.ts';
+import type { CoreV1Event } from '../kubernetes/api/generated/types.ts';
+import type { SocketAddress } from '../kubernetes/cri/inspection.ts';
 import { type KubeObject, keyOf, timeOfEvent } from './cluster-reader.ts';
 import type { ObjectKey } from './explanation.ts';
 

@@ -1,8 +1,8 @@
 // Requests to a port of a pod through port forwarding, which reaches localhost and is not subject to NetworkPolicies.
 // Such a request is named by one path, "…/portforward?ports=PORT#/PATH", so that readers can cache it like any other.
 
-import { openChannelConnection } from '../lib/http/channel-connection.ts';
-import { exchangeHttp } from '../lib/http/fetch-client.ts';
+import { openChannelConnection } from '../base/lib/http/channel-connection.ts';
+import { exchangeHttp } from '../base/lib/http/fetch-client.ts';
 
 export async function fetchForwarded(
   fetch: (path: string, init: RequestInit) => Promise<Response>,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../api/generated/types.ts';
-import { slowStartCondition } from '../api/slow-start.ts';
-import { slowStart } from '../api/testing/slow-start.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Pod } from '../kubernetes/api/generated/types.ts';
+import { slowStartCondition } from '../kubernetes/api/slow-start.ts';
+import { slowStart } from '../kubernetes/api/testing/slow-start.ts';
 import { lookAt, slowStartIn } from './check.ts';
 import { checksOf, runChecks } from './checks/evaluate.ts';
 import { parseLesson } from './format/format.ts';

@@ -1,15 +1,15 @@
 // The API for lesson checks. A check only reads the cluster, and may run at any time and any number of times.
 
-import { awaitsSlowStart } from '../api/emulation.ts';
-import type { ObjectMeta, Pod } from '../api/generated/types.ts';
-import { isReady as hasReadyCondition } from '../api/helpers/readiness.ts';
-import type { KubernetesObject } from '../client/index.ts';
+import { type Instant, instantOf } from '../base/lib/async/date-steps.ts';
+import type { UnplacedEvent } from '../base/trace/event.ts';
+import { intentOf } from '../base/trace/intents.ts';
+import type { TraceLog } from '../base/trace/log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Report } from '../explore/report.ts';
-import { type Instant, instantOf } from '../lib/async/date-steps.ts';
-import type { UnplacedEvent } from '../trace/event.ts';
-import { intentOf } from '../trace/intents.ts';
-import type { TraceLog } from '../trace/log.ts';
+import type { Report } from '../experiments/explore/report.ts';
+import { awaitsSlowStart } from '../kubernetes/api/emulation.ts';
+import type { ObjectMeta, Pod } from '../kubernetes/api/generated/types.ts';
+import { isReady as hasReadyCondition } from '../kubernetes/api/helpers/readiness.ts';
+import type { KubernetesObject } from '../kubernetes/client/index.ts';
 
 /** `true` if the task has passed, otherwise a hint. */
 export type Verdict = true | string;

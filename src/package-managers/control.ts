@@ -1,9 +1,9 @@
 // Serves the socket on which the images' pip and npm scripts request the real tools and npm's shortcuts.
 
-import { timeSlices } from '../env/time-slice.ts';
-import { packEntries } from '../image-store/file-tree.ts';
-import { messageOf } from '../lib/errors.ts';
-import { packageRegistries } from '../lib/http/package-registries.ts';
+import { timeSlices } from '../base/env/time-slice.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { packageRegistries } from '../base/lib/http/package-registries.ts';
+import { packEntries } from '../nodes/image-store/file-tree.ts';
 import { respondWith } from './mirror/mirror.ts';
 import { unavailableNote } from './mirror/unavailable.ts';
 import type { MirrorError } from './mirror/upstream.ts';

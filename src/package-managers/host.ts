@@ -1,10 +1,10 @@
 // Declares what the package services need from the node that runs them.
 
-import type { Clock } from '../env/clock.ts';
-import type { BlobStore } from '../image-store/blob-cache.ts';
-import type { Bytes } from '../image-store/file-tree.ts';
-import type { ImageStore } from '../image-store/image-store.ts';
-import type { OutboundFetch } from '../image-store/outbound-fetch.ts';
+import type { Clock } from '../base/env/clock.ts';
+import type { BlobStore } from '../nodes/image-store/blob-cache.ts';
+import type { Bytes } from '../nodes/image-store/file-tree.ts';
+import type { ImageStore } from '../nodes/image-store/image-store.ts';
+import type { OutboundFetch } from '../nodes/image-store/outbound-fetch.ts';
 
 /** The files that the page shares with the guest. */
 interface GuestFiles {

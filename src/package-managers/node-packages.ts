@@ -1,14 +1,14 @@
 // Connects containers of the bundled images to the node's package services (docs/docker/packages.md).
 // The sockets open with the first such container, and their code is loaded with the first connection.
 
-import type { Mount } from '../cri/runtime.ts';
-import type { PackageAccess, PackageNode } from '../cri/v86/containers/package-access.ts';
-import { acceptConnections } from '../cri/v86/network/connections.ts';
-import { loadModule } from '../env/load-module.ts';
-import type { ImageConfig } from '../image-store/bundled-registry.ts';
-import { messageOf } from '../lib/errors.ts';
-import { serveFetch } from '../lib/http/fetch-server.ts';
-import { sharedRoot } from '../machine/shared-files.ts';
+import { loadModule } from '../base/env/load-module.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { serveFetch } from '../base/lib/http/fetch-server.ts';
+import type { Mount } from '../kubernetes/cri/runtime.ts';
+import type { ImageConfig } from '../nodes/image-store/bundled-registry.ts';
+import { sharedRoot } from '../nodes/machine/shared-files.ts';
+import type { PackageAccess, PackageNode } from '../nodes/v86/containers/package-access.ts';
+import { acceptConnections } from '../nodes/v86/network/connections.ts';
 import type { PackageSources } from './host.ts';
 import type { PackageServer } from './server.ts';
 

@@ -1,9 +1,9 @@
 // Assembles a node's package services. The tools and the bundled packages are images, downloaded on first use.
 // A course adds its packages as a further layer.
 
-import { type Bytes, type Entry, FileTree, packEntries, readEntries } from '../image-store/file-tree.ts';
-import { messageOf } from '../lib/errors.ts';
-import { getOrInsert } from '../lib/maps.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { getOrInsert } from '../base/lib/maps.ts';
+import { type Bytes, type Entry, FileTree, packEntries, readEntries } from '../nodes/image-store/file-tree.ts';
 import { DebianArchive } from './apt/archive.ts';
 import type { FindFile } from './apt/bundle.ts';
 import { runPackageCommand } from './apt/command.ts';

@@ -1,7 +1,7 @@
 // Reads ~/.bashrc into an interactive session. The session starts even if the file fails, exits or never ends.
 
-import { onAbort } from '../lib/async/on-abort.ts';
-import { messageOf } from '../lib/errors.ts';
+import { onAbort } from '../base/lib/async/on-abort.ts';
+import { messageOf } from '../base/lib/errors.ts';
 import { type CommandContext, ControlFlow, err } from './command.ts';
 import { Input } from './interpreter/streams.ts';
 

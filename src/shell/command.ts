@@ -1,14 +1,14 @@
 // The context in which a shell command runs, and the exceptions that implement control flow.
 
+import type { CommandNode } from '../base/command/tree.ts';
+import type { ShellFiles } from '../base/files/shell-files.ts';
+import { manualUrl } from '../base/lib/manual.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeClient } from '../cluster/node-client.ts';
-import type { CommandNode } from '../command/tree.ts';
+import type { ExploreHost } from '../experiments/explore/host.ts';
+import type { WhatIfHost } from '../experiments/whatif/host.ts';
 import type { PacketPath } from '../explain/packet-path/model.ts';
-import type { ExploreHost } from '../explore/host.ts';
-import type { ShellFiles } from '../files/shell-files.ts';
-import type { KubectlIo } from '../kubectl/io.ts';
-import { manualUrl } from '../lib/manual.ts';
-import type { WhatIfHost } from '../whatif/host.ts';
+import type { KubectlIo } from '../tools/kubectl/io.ts';
 import type { CommandRecord } from './commands/why/failed-commands.ts';
 import type { ArrayEntries, State } from './interpreter/state.ts';
 import type { Input, Output } from './interpreter/streams.ts';

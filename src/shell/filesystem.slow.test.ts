@@ -1,12 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
-import { ScaledClock } from '../env/scaled-clock.ts';
-import { exportEntries } from '../files/archive.ts';
-import { FileError } from '../files/file-system.ts';
-import { FileTree } from '../files/file-tree.ts';
-import { shellFilesOf } from '../files/shell-files.ts';
-import { Volume } from '../files/volume.ts';
-import type { KubectlTty } from '../kubectl/io.ts';
-import { createKubeconfig } from '../kubectl/kubeconfig.ts';
+import { ScaledClock } from '../base/env/scaled-clock.ts';
+import { exportEntries } from '../base/files/archive.ts';
+import { FileError } from '../base/files/file-system.ts';
+import { FileTree } from '../base/files/file-tree.ts';
+import { shellFilesOf } from '../base/files/shell-files.ts';
+import { Volume } from '../base/files/volume.ts';
+import type { KubectlTty } from '../tools/kubectl/io.ts';
+import { createKubeconfig } from '../tools/kubectl/kubeconfig.ts';
 import { collector } from './interpreter/streams.ts';
 import { Shell } from './shell.ts';
 

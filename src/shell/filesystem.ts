@@ -1,10 +1,10 @@
 // The files as a command sees them: relative to the working directory, with programs, /dev/null and process
 // substitutions.
 
-import { FileError, type Stats } from '../files/file-system.ts';
-import { mkdirHint } from '../files/mkdir-hint.ts';
-import { absolute, dirname, standardDirectories } from '../files/path.ts';
-import { inFolder, type ShellFiles } from '../files/shell-files.ts';
+import { FileError, type Stats } from '../base/files/file-system.ts';
+import { mkdirHint } from '../base/files/mkdir-hint.ts';
+import { absolute, dirname, standardDirectories } from '../base/files/path.ts';
+import { inFolder, type ShellFiles } from '../base/files/shell-files.ts';
 import { type CommandContext, hintAfterError } from './command.ts';
 import type { State } from './interpreter/state.ts';
 import { withProgramFiles } from './program-files.ts';

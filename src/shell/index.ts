@@ -2,7 +2,7 @@
 
 import type { CommandHistory } from './builtins/history.ts';
 
-export { exportManifests, runKubectl } from '../kubectl/index.ts';
+export { exportManifests, runKubectl } from '../tools/kubectl/index.ts';
 export { runShell } from './run-shell.ts';
 
 /** Opens a shell that keeps its state between lines. */

@@ -13,11 +13,11 @@ import {
   hasUrl,
   isKnownRepository,
 } from '../addons/installer-registry.ts';
-import { PlainError } from '../command/errors.ts';
-import type { KubectlIo } from '../kubectl/io.ts';
-import { toBytes } from '../lib/encoding/bytes.ts';
-import { isListed, scenarioDomains } from '../lib/http/restricted-egress.ts';
-import type { Result } from '../lib/result.ts';
+import { PlainError } from '../base/command/errors.ts';
+import { toBytes } from '../base/lib/encoding/bytes.ts';
+import { isListed, scenarioDomains } from '../base/lib/http/restricted-egress.ts';
+import type { Result } from '../base/lib/result.ts';
+import type { KubectlIo } from '../tools/kubectl/io.ts';
 import { type CommandContext, noticesFile, type ShellIo } from './command.ts';
 import { Input } from './interpreter/streams.ts';
 

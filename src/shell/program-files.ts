@@ -1,10 +1,10 @@
 // Shows the terminal's commands as executable files in /usr/bin and /bin. They are not stored, and a stored file of
 // the same name takes precedence.
 
-import type { Stats } from '../files/file-system.ts';
-import { absolute, basename, dirname } from '../files/path.ts';
-import type { AsyncFileSystem } from '../files/shell-files.ts';
-import { toBytes } from '../lib/encoding/bytes.ts';
+import type { Stats } from '../base/files/file-system.ts';
+import { absolute, basename, dirname } from '../base/files/path.ts';
+import type { AsyncFileSystem } from '../base/files/shell-files.ts';
+import { toBytes } from '../base/lib/encoding/bytes.ts';
 
 const directories = ['/usr/bin', '/bin'];
 const maxLinks = 8;

@@ -1,9 +1,9 @@
 // What Linux refuses gets the real error and one hint. test/conformance/shell/parity.test.ts compares with real bash.
 
 import { describe, expect, test } from 'vitest';
-import { ScaledClock } from '../env/scaled-clock.ts';
-import { memoryFiles } from '../files/memory-files.ts';
-import { createKubeconfig } from '../kubectl/kubeconfig.ts';
+import { ScaledClock } from '../base/env/scaled-clock.ts';
+import { memoryFiles } from '../base/files/memory-files.ts';
+import { createKubeconfig } from '../tools/kubectl/kubeconfig.ts';
 import { Shell } from './shell.ts';
 
 /** The lines on the screen, with "→ " before a hint. */

@@ -1,8 +1,8 @@
 // The terminal's commands. Dispatch, `help`, `type`, `which` and completion all read this registry.
 
-import { describeTabs, formatTable } from '../command/tabwriter.ts';
-import { pluginCandidates } from '../kubectl/plugins.ts';
-import { manualUrl } from '../lib/manual.ts';
+import { describeTabs, formatTable } from '../base/command/tabwriter.ts';
+import { manualUrl } from '../base/lib/manual.ts';
+import { pluginCandidates } from '../tools/kubectl/plugins.ts';
 import { shellAddons } from './addons/registry.ts';
 import { report } from './builtins/arguments.ts';
 import { builtins } from './builtins/builtins.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { TextFiles } from '../files/testing/text-files.ts';
-import { createKubeconfig } from '../kubectl/kubeconfig.ts';
+import { TextFiles } from '../base/files/testing/text-files.ts';
+import { createKubeconfig } from '../tools/kubectl/kubeconfig.ts';
 import type { ShellIo } from './command.ts';
 import { commandNames } from './registry.ts';
 import { runShell } from './run-shell.ts';

@@ -1,6 +1,6 @@
 // Runs one command line in a new shell.
 
-import { loadModule } from '../env/load-module.ts';
+import { loadModule } from '../base/env/load-module.ts';
 import type { ShellIo } from './command.ts';
 
 /** Runs a line in a new shell and returns its exit code. `lastExit` is the initial `$?`. */

@@ -2,11 +2,11 @@
 // in the innermost session, so a pasted block can log in, work and exit.
 
 import type { Statement } from 'unbash';
+import { loadModule } from '../base/env/load-module.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { interruptedExitCode } from '../base/lib/exit-codes.ts';
+import { parseScript, plainText, type ScriptError } from '../base/lib/shell-parser.ts';
 import type { NodeClient } from '../cluster/node-client.ts';
-import { loadModule } from '../env/load-module.ts';
-import { messageOf } from '../lib/errors.ts';
-import { interruptedExitCode } from '../lib/exit-codes.ts';
-import { parseScript, plainText, type ScriptError } from '../lib/shell-parser.ts';
 import { readBashrc } from './bashrc.ts';
 import { reap } from './builtins/jobs.ts';
 import { type CommandContext, ControlFlow, type ShellIo } from './command.ts';

@@ -1,18 +1,18 @@
 // The terminal's shell: the bash language, kubectl and common utilities.
 //
 //   const shell = new Shell();
-//   await shell.run('for p in a b; do kubectl get pod $p; done', io); // io: see src/kubectl/io.ts
+//   await shell.run('for p in a b; do kubectl get pod $p; done', io); // io: see src/tools/kubectl/io.ts
 //
 // unbash parses. The interpreter is our own because commands must stream output and read keys (get -w, logs -f, exec
 // -it), even in pipelines and loops. awk, sed and similar utilities are the real programs (wasm/).
 // Invariants: variables, functions, aliases and the working directory persist between calls to `run`; calls do not
 // overlap.
 
+import { suggestions } from '../base/command/tree.ts';
+import { loadModule } from '../base/env/load-module.ts';
+import { messageOf } from '../base/lib/errors.ts';
+import { parseScript } from '../base/lib/shell-parser.ts';
 import { awaitsInit } from '../cluster/availability.ts';
-import { suggestions } from '../command/tree.ts';
-import { loadModule } from '../env/load-module.ts';
-import { messageOf } from '../lib/errors.ts';
-import { parseScript } from '../lib/shell-parser.ts';
 import { builtins } from './builtins/builtins.ts';
 import { type CommandHistory, runHistory } from './builtins/history.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, FatalError, hintAfterError } from './command.ts';
@@ -29,7 +29,7 @@ import { reportSyntaxError } from './interpreter/syntax-error.ts';
 import { lookUp } from './registry.ts';
 import { SessionStack } from './session-stack.ts';
 
-export { isIncomplete, withoutPrompt } from '../lib/shell-parser.ts';
+export { isIncomplete, withoutPrompt } from '../base/lib/shell-parser.ts';
 
 const exitCodes = { misuse: 2, notFound: 127, interrupted: 130 };
 const minLengthForSuggestion = 3;

@@ -1,6 +1,6 @@
 // An entry of the command registry.
 
-import { loadModule } from '../env/load-module.ts';
+import { loadModule } from '../base/env/load-module.ts';
 import type { ShellCommand } from './command.ts';
 
 /** Commands that are loaded together on first use. Those with a summary get a line of their own in `help`. */

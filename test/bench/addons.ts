@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
-import { openSite } from '../../src/bridge/site/site.ts';
+import { openSite } from '../../src/cli/bridge/site/site.ts';
 import { coldStart } from './addons/cold-start.ts';
 import { gateway } from './addons/gateway.ts';
 import { memory } from './addons/memory.ts';

@@ -3,7 +3,7 @@
 
 import { chromium } from '@playwright/test';
 import { chromiumArgs, chromiumPath } from '../../scripts/lib/browsers.ts';
-import { createRunner } from '../../src/assignments/runner.ts';
+import { createRunner } from '../../src/experiments/assignments/runner.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { programsOf } from '../course/assignments/programs.ts';
 import { withoutLinux } from '../e2e/options.ts';

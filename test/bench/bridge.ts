@@ -14,18 +14,18 @@ import { promisify } from 'node:util';
 import { WebSocket } from 'ws';
 import { addonClient, waitForAddons } from '../../src/addons/manager/operations.ts';
 import { withDependencies } from '../../src/addons/registry.ts';
-import type { Pod, Service } from '../../src/api/generated/types.ts';
-import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
-import { type Headless, startHeadless } from '../../src/bridge/headless/headless.ts';
-import { openKubectlBridge, type PageEndpoint } from '../../src/bridge/site/kubectl-bridge.ts';
-import { openSite } from '../../src/bridge/site/site.ts';
+import { ScaledClock } from '../../src/base/env/scaled-clock.ts';
+import { linesOf } from '../../src/base/lib/async/lines.ts';
+import { HttpServerLink } from '../../src/base/lib/http/http-link.ts';
+import { type Socket, SocketLink } from '../../src/base/lib/http/socket-link.ts';
+import { type Headless, startHeadless } from '../../src/cli/bridge/headless/headless.ts';
+import { openKubectlBridge, type PageEndpoint } from '../../src/cli/bridge/site/kubectl-bridge.ts';
+import { openSite } from '../../src/cli/bridge/site/site.ts';
 import { parseFlags } from '../../src/cli/dispatch.ts';
 import { readServeOptions } from '../../src/cli/serve-flags.ts';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
-import { ScaledClock } from '../../src/env/scaled-clock.ts';
-import { linesOf } from '../../src/lib/async/lines.ts';
-import { HttpServerLink } from '../../src/lib/http/http-link.ts';
-import { type Socket, SocketLink } from '../../src/lib/http/socket-link.ts';
+import type { Pod, Service } from '../../src/kubernetes/api/generated/types.ts';
+import { findKubectl } from '../../src/kubernetes/api/testing/real-kubectl.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import {
   benchPort,
   clusterStarts,

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { UpFiles } from '../../src/bridge/up/state.ts';
-import type { TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { UpFiles } from '../../src/cli/bridge/up/state.ts';
+import type { TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { median } from './median.ts';
 
 const run = promisify(execFile);

@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findApiServer } from '../../src/api/testing/real-apiserver.ts';
-import { selfSigned } from '../../src/controllers/certificates/authority.ts';
-import { freePort } from '../../src/lib/testing/free-port.ts';
+import { freePort } from '../../src/base/lib/testing/free-port.ts';
+import { findApiServer } from '../../src/kubernetes/api/testing/real-apiserver.ts';
+import { selfSigned } from '../../src/kubernetes/controllers/certificates/authority.ts';
 import { hasRealEtcd, startRealEtcd } from '../support/real-etcd.ts';
 import { call, type Server, usage } from './served.ts';
 

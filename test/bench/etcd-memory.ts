@@ -2,8 +2,8 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Command } from '../../src/etcd/server/commands.ts';
-import { State } from '../../src/etcd/server/state.ts';
+import type { Command } from '../../src/kubernetes/etcd/server/commands.ts';
+import { State } from '../../src/kubernetes/etcd/server/state.ts';
 
 /** Heap bytes over the bytes of `keys` keys with values of 1 KB. */
 export function memoryRatio(keys: number): number {

@@ -1,6 +1,6 @@
 // The page in which the benchmark measures our etcd: three workers, strict durability.
 
-import { deleteIndexedDbDisks } from '../../src/env/worker/indexeddb-disk.ts';
+import { deleteIndexedDbDisks } from '../../src/base/env/worker/indexeddb-disk.ts';
 import { BrowserStore } from '../browser/etcd-harness.ts';
 import { bench, type Figures } from './etcd-work.ts';
 

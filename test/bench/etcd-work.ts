@@ -1,7 +1,7 @@
 // The etcd benchmark's workload, identical for our etcd and the real one.
 
-import { prefixRangeEnd } from '../../src/etcd/bytes.ts';
-import type { EtcdClient } from '../../src/etcd/client/types.ts';
+import { prefixRangeEnd } from '../../src/kubernetes/etcd/bytes.ts';
+import type { EtcdClient } from '../../src/kubernetes/etcd/client/types.ts';
 
 export interface Figure {
   perSecond: number;

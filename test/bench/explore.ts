@@ -1,9 +1,9 @@
 // npm run bench -- explore: the time of one run, over all single faults of each example controller. Printed, never
 // asserted. The ratio compares it with the library's `startCluster` in virtual time, which a test would otherwise use.
 
-import { startCluster } from '../../src/bridge/library/index.ts';
-import { createProgramExplorer } from '../../src/explore/simulation/create-explorer.ts';
-import { type CaseName, caseNames, caseScenario } from '../../src/explore/testing/cases.ts';
+import { startCluster } from '../../src/cli/bridge/library/index.ts';
+import { createProgramExplorer } from '../../src/experiments/explore/simulation/create-explorer.ts';
+import { type CaseName, caseNames, caseScenario } from '../../src/experiments/explore/testing/cases.ts';
 
 const warmUpStarts = 3;
 const starts = 5;

@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { poll } from '../../src/lib/testing/poll.ts';
+import { poll } from '../../src/base/lib/testing/poll.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { type Fault, startStaticHost } from '../support/static-host.ts';
 import { type BareBrowser, openBareBrowser } from './bare-browser.ts';

@@ -1,9 +1,9 @@
 // Counts the instructions that this process's emulators execute. Unlike seconds, the count does not depend on the
 // computer's load.
 
-import { instructionsSince } from '../../src/machine/emulator/jit-policy.ts';
+import { instructionsSince } from '../../src/nodes/machine/emulator/jit-policy.ts';
 
-/** The address of v86's instruction counter (src/machine/interpreter/processor.h). */
+/** The address of v86's instruction counter (src/nodes/machine/interpreter/processor.h). */
 const counterAddress = 664;
 
 /** Call it before the first node starts. The returned function gives the total so far. */

@@ -1,9 +1,9 @@
 // npm run bench -- guest: compares our interpreter with v86's on short workloads that the JIT does not compile,
 // alternating on one machine under Node. Printed, never asserted. Run `npm run image` first.
 
-import { slot } from '../../src/machine/interpreter/index.ts';
-import { Machine } from '../../src/machine/machine.ts';
-import { builtImage } from '../../src/machine/testing/image.ts';
+import { slot } from '../../src/nodes/machine/interpreter/index.ts';
+import { Machine } from '../../src/nodes/machine/machine.ts';
+import { builtImage } from '../../src/nodes/machine/testing/image.ts';
 import { median } from './median.ts';
 
 const rounds = 9;

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
-import { findHelm, openTerminal, type Result, readTree, runRealHelm } from '../../src/helm/testing/terminal.ts';
+import { findHelm, openTerminal, type Result, readTree, runRealHelm } from '../../src/tools/helm/testing/terminal.ts';
 import { median } from './median.ts';
 
 const { values: options, positionals } = parseArgs({

@@ -1,12 +1,12 @@
 // An in-process API server and etcd, for benchmarks that start and kill their own components.
 
-import { startHeadless } from '../../src/bridge/headless/headless.ts';
-import type { Env, Running } from '../../src/env/env.ts';
-import { LocalNetwork } from '../../src/env/node/local-network.ts';
-import { createNodeEnv } from '../../src/env/node/node-env.ts';
-import { nullDisk } from '../../src/env/null-disk.ts';
-import { ScaledClock } from '../../src/env/scaled-clock.ts';
-import { silentTrace } from '../../src/env/trace.ts';
+import type { Env, Running } from '../../src/base/env/env.ts';
+import { LocalNetwork } from '../../src/base/env/node/local-network.ts';
+import { createNodeEnv } from '../../src/base/env/node/node-env.ts';
+import { nullDisk } from '../../src/base/env/null-disk.ts';
+import { ScaledClock } from '../../src/base/env/scaled-clock.ts';
+import { silentTrace } from '../../src/base/env/trace.ts';
+import { startHeadless } from '../../src/cli/bridge/headless/headless.ts';
 import { plainCluster } from '../conformance/support/plain-cluster.ts';
 
 export const server = 'http://kube-apiserver:6443';

@@ -7,7 +7,7 @@
 import type { ClusterOptions } from '../../types/cluster.d.ts';
 import { configMap, configMaps } from './apiserver-objects.ts';
 
-type Library = typeof import('../../src/bridge/library/index.ts');
+type Library = typeof import('../../src/cli/bridge/library/index.ts');
 
 const [url, json] = process.argv.slice(2) as [string, string];
 const options: ClusterOptions = JSON.parse(json);

@@ -1,8 +1,8 @@
 // The cost of a scheduling decision alone, without API server, watches or queue. Uses the nodes and pods of
 // loops-scheduling.ts.
 
-import type { Node, Pod } from '../../src/api/generated/types.ts';
-import { newFixture } from '../../src/scheduler/testing/fixture.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { newFixture } from '../../src/kubernetes/scheduler/testing/fixture.ts';
 import { nodeDraft, shapes } from './loops-scheduling.ts';
 
 /** Decides about as many pods to warm up and then about `count`; resolves with the CPU milliseconds of one. */

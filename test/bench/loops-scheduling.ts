@@ -1,7 +1,7 @@
 // Scheduler throughput on 5,000 nodes, from the first binding of a pending pod to the last. The API server and etcd run
 // in this process, without controllers or kubelets. Workloads follow upstream's scheduler_perf.
 
-import { startScheduler } from '../../src/scheduler/index.ts';
+import { startScheduler } from '../../src/kubernetes/scheduler/index.ts';
 import { type Inside, server, startInside } from './inside.ts';
 import { inParallel } from './parallel.ts';
 

@@ -7,7 +7,7 @@
 
 import { loadavg } from 'node:os';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
-import { startControllerManager } from '../../src/controllers/index.ts';
+import { startControllerManager } from '../../src/kubernetes/controllers/index.ts';
 import { startInside, server as url } from './inside.ts';
 import {
   ask,

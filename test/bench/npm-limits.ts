@@ -5,7 +5,7 @@
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
-import type { Bytes } from '../../src/image-store/file-tree.ts';
+import type { Bytes } from '../../src/nodes/image-store/file-tree.ts';
 import { PackageControl } from '../../src/package-managers/control.ts';
 import type { NpmRegistry } from '../../src/package-managers/npm/registry.ts';
 import { tarball } from '../../src/package-managers/testing/registry.ts';

@@ -6,7 +6,7 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../scripts/lib/run.mjs';
-import { openSite } from '../../src/bridge/site/site.ts';
+import { openSite } from '../../src/cli/bridge/site/site.ts';
 import { startRegistry } from '../../src/package-managers/testing/registry.ts';
 import { startAddonCluster } from '../integration/support/index.ts';
 import { countGuestInstructions } from './guest-instructions.ts';

@@ -8,7 +8,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Bytes, readEntries } from '../../src/image-store/file-tree.ts';
+import { type Bytes, readEntries } from '../../src/nodes/image-store/file-tree.ts';
 import { errorCode, installRealNpm, startMirror } from './npm-comparison.ts';
 
 const [folder, ...extra] = process.argv.slice(2);

@@ -17,8 +17,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../scripts/lib/run.mjs';
-import { pick, type Random, seededRandom } from '../../src/env/random.ts';
-import { packageRegistries } from '../../src/lib/http/package-registries.ts';
+import { pick, type Random, seededRandom } from '../../src/base/env/random.ts';
+import { packageRegistries } from '../../src/base/lib/http/package-registries.ts';
 import { startRegistry } from '../../src/package-managers/testing/registry.ts';
 import { names, randomReleases, ranges } from '../fuzz/npm-projects.ts';
 import { errorCode, installRealNpm, run, startMirror } from './npm-comparison.ts';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { wholeOption } from '../../scripts/lib/whole-option.ts';
-import { openSite } from '../../src/bridge/site/site.ts';
+import { openSite } from '../../src/cli/bridge/site/site.ts';
 import type {} from '../../src/ui/app/automation.ts';
 import { openBareBrowser } from './bare-browser.ts';
 import { compareBuilds, type Figures } from './comparison.ts';

@@ -5,11 +5,14 @@
 // of the pods to stay pending because a few are hard to place. The machine mix follows Google's 2011 cluster trace.
 // Jobs are generated, not replayed: most are small, a few are large, and a job's pods are identical.
 
-import type { Node, Pod } from '../../src/api/generated/types.ts';
-import { pick, type Random, randomInt, seededRandom, shuffled } from '../../src/env/random.ts';
-import { defaultConfiguration, type SchedulerConfiguration } from '../../src/scheduler/config/configuration.ts';
-import { readSchedulerConfiguration } from '../../src/scheduler/config/read.ts';
-import { newFixture, node, pod } from '../../src/scheduler/testing/fixture.ts';
+import { pick, type Random, randomInt, seededRandom, shuffled } from '../../src/base/env/random.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import {
+  defaultConfiguration,
+  type SchedulerConfiguration,
+} from '../../src/kubernetes/scheduler/config/configuration.ts';
+import { readSchedulerConfiguration } from '../../src/kubernetes/scheduler/config/read.ts';
+import { newFixture, node, pod } from '../../src/kubernetes/scheduler/testing/fixture.ts';
 
 /** CPU and memory as shares of the largest machine, and how many of 10,000 machines are such. */
 const mix = [

@@ -1,9 +1,9 @@
 // Fills a mock index as the public one is today: ahead of the bundled wheels, without bytecode, and with long listings.
 
 import { unzipSync, zipSync } from 'fflate';
-import { BundledRegistry } from '../../src/image-store/bundled-registry.ts';
-import { readEntries } from '../../src/image-store/file-tree.ts';
-import { fetchPublic } from '../../src/machine/testing/image.ts';
+import { BundledRegistry } from '../../src/nodes/image-store/bundled-registry.ts';
+import { readEntries } from '../../src/nodes/image-store/file-tree.ts';
+import { fetchPublic } from '../../src/nodes/machine/testing/image.ts';
 import type { TestRegistry } from '../../src/package-managers/testing/registry.ts';
 
 /** About the average of Flask and its dependencies. */

@@ -2,11 +2,11 @@
 // It reports the CPU time of one thread's run, which depends less on the machine's load than the elapsed time does. It
 // includes V8's compiler and garbage collector. The page and the command use a thread per two cores.
 
-import { createSimulator } from '../../src/whatif/experiment/create-simulator.ts';
-import { countExperiments } from '../../src/whatif/experiment/plan.ts';
-import { defaultOptions, type RunOptions } from '../../src/whatif/report.ts';
-import { runWhatIf } from '../../src/whatif/run.ts';
-import { typicalApplication } from '../../src/whatif/testing/scenarios.ts';
+import { createSimulator } from '../../src/experiments/whatif/experiment/create-simulator.ts';
+import { countExperiments } from '../../src/experiments/whatif/experiment/plan.ts';
+import { defaultOptions, type RunOptions } from '../../src/experiments/whatif/report.ts';
+import { runWhatIf } from '../../src/experiments/whatif/run.ts';
+import { typicalApplication } from '../../src/experiments/whatif/testing/scenarios.ts';
 
 const replicas = 3;
 const sizes = [5, 10, 30];

@@ -1,7 +1,7 @@
 // The disk suite on the real IndexedDB of Chromium, and the journal's files in its private file system.
 
 import { expect, test } from 'vitest';
-import { openIndexedDbDisk } from '../../src/env/worker/indexeddb-disk.ts';
+import { openIndexedDbDisk } from '../../src/base/env/worker/indexeddb-disk.ts';
 import { deletedSuite, diskSuite, tornSuite } from '../conformance/etcd/disk-suite.ts';
 import { BrowserStore } from './etcd-harness.ts';
 import type { TornReport } from './etcd-opfs-worker.ts';

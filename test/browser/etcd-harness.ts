@@ -1,10 +1,10 @@
 // Three members of the store in three workers, with kill and restart.
 
-import { realNow, ScaledClock } from '../../src/env/scaled-clock.ts';
-import { systemRandom } from '../../src/env/system-random.ts';
-import { Switchboard } from '../../src/env/worker/switchboard.ts';
-import { createEtcdClient } from '../../src/etcd/client/index.ts';
-import type { EtcdClient } from '../../src/etcd/client/types.ts';
+import { realNow, ScaledClock } from '../../src/base/env/scaled-clock.ts';
+import { systemRandom } from '../../src/base/env/system-random.ts';
+import { Switchboard } from '../../src/base/env/worker/switchboard.ts';
+import { createEtcdClient } from '../../src/kubernetes/etcd/client/index.ts';
+import type { EtcdClient } from '../../src/kubernetes/etcd/client/types.ts';
 import type { EtcdWorkerStart } from './etcd-worker.ts';
 
 export const names = ['etcd-1', 'etcd-2', 'etcd-3'];

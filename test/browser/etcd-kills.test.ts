@@ -2,8 +2,8 @@
 // VITE_ETCD_KILLS sets the number of kills (scripts/etcd-kills.ts runs the long sweep).
 
 import { afterEach, expect, test } from 'vitest';
-import { deleteIndexedDbDisks } from '../../src/env/worker/indexeddb-disk.ts';
-import { EtcdError } from '../../src/etcd/client/types.ts';
+import { deleteIndexedDbDisks } from '../../src/base/env/worker/indexeddb-disk.ts';
+import { EtcdError } from '../../src/kubernetes/etcd/client/types.ts';
 import { BrowserStore, names } from './etcd-harness.ts';
 
 const kills = Number(import.meta.env['VITE_ETCD_KILLS'] ?? 8);

@@ -1,8 +1,8 @@
 // Simulates crash damage to an OPFS log and posts what it reads back. Runs in a worker, because synchronous access
 // handles exist only there.
 
-import { openSegmentedLog } from '../../src/env/disk-segments.ts';
-import { OpfsFolder } from '../../src/env/worker/opfs-folder.ts';
+import { openSegmentedLog } from '../../src/base/env/disk-segments.ts';
+import { OpfsFolder } from '../../src/base/env/worker/opfs-folder.ts';
 
 const openLog = (name: string) => openSegmentedLog(new OpfsFolder(encodeURIComponent(name)), 'wal');
 

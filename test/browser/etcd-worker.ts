@@ -1,9 +1,9 @@
 // A worker with a standalone etcd member, for tests and benchmarks.
 
-import type { WorkerInit } from '../../src/env/worker/control.ts';
-import { openIndexedDbDisk } from '../../src/env/worker/indexeddb-disk.ts';
-import { createWorkerEnv } from '../../src/env/worker/worker-env.ts';
-import { type MemberConfig, startEtcdMember } from '../../src/etcd/index.ts';
+import type { WorkerInit } from '../../src/base/env/worker/control.ts';
+import { openIndexedDbDisk } from '../../src/base/env/worker/indexeddb-disk.ts';
+import { createWorkerEnv } from '../../src/base/env/worker/worker-env.ts';
+import { type MemberConfig, startEtcdMember } from '../../src/kubernetes/etcd/index.ts';
 
 export interface EtcdWorkerStart {
   birth: WorkerInit;

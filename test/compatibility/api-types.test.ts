@@ -4,11 +4,11 @@ import { basename, join } from 'node:path';
 import { API } from 'typescript/sync';
 import { expect, expectTypeOf, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
-import type { RequestRule } from '../../src/apiserver/faults/rule-policy.ts';
+import type { ProcessFaults } from '../../src/base/env/process-faults.ts';
+import type { TraceEvent } from '../../src/base/trace/event.ts';
+import type { TraceFilter } from '../../src/base/trace/log.ts';
 import type { Cluster, Faults, NodePool, OpenOptions } from '../../src/cluster/cluster.ts';
-import type { ProcessFaults } from '../../src/env/process-faults.ts';
-import type { TraceEvent } from '../../src/trace/event.ts';
-import type { TraceFilter } from '../../src/trace/log.ts';
+import type { RequestRule } from '../../src/kubernetes/apiserver/faults/rule-policy.ts';
 import type * as api from '../../types/drydock.d.ts';
 
 // The project's own type check skips declaration files.

@@ -5,9 +5,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readRecipes } from '../../scripts/build-node-image/recipes.ts';
-import { officialImage } from '../../src/cri/official-images.ts';
-import { environmentOf } from '../../src/image-builder/metadata.ts';
-import type { DockerConfig } from '../../src/image-store/oci-image.ts';
+import { officialImage } from '../../src/kubernetes/cri/official-images.ts';
+import { environmentOf } from '../../src/nodes/image-builder/metadata.ts';
+import type { DockerConfig } from '../../src/nodes/image-store/oci-image.ts';
 
 interface Original {
   images: string[];

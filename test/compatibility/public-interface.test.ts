@@ -7,9 +7,9 @@ import { API, type Symbol as Declared, SymbolFlags } from 'typescript/sync';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { manualPages } from '../../scripts/lib/manual.ts';
+import { findCall } from '../../src/base/command/call.ts';
 import { drydock } from '../../src/cli/commands.ts';
 import { dispatch } from '../../src/cli/dispatch.ts';
-import { findCall } from '../../src/command/call.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');

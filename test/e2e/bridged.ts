@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Page, test } from '@playwright/test';
-import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
+import { findKubectl } from '../../src/kubernetes/api/testing/real-kubectl.ts';
 import { patiently as expect } from './drydock.ts';
 
 /** To be called at the top of a file, whose tests are skipped where there is no kubectl. */

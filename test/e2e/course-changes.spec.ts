@@ -2,8 +2,8 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { lessonStash } from '../../src/base/files/path.ts';
 import { recordOfWork } from '../../src/cluster/learner/progress.ts';
-import { lessonStash } from '../../src/files/path.ts';
 import { cacheControl } from '../support/static-host.ts';
 import { useCourseHost } from './course-host.ts';
 import { patiently as expect, ok, waitFor } from './drydock.ts';

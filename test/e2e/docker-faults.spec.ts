@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import type { BrowserContext, Page } from '@playwright/test';
-import { finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
-import { kindLabel, nodeLabel } from '../../src/cri/docker/client/labels.ts';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { finished, type TestUser, testUser } from '../../src/cli/bridge/up/testing/up-command.ts';
+import { kindLabel, nodeLabel } from '../../src/nodes/docker/client/labels.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { apply, patiently } from './drydock.ts';
 import { test } from './fixtures.ts';
 

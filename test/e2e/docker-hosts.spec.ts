@@ -2,7 +2,7 @@
 // responder, while engines, networks and the page fail.
 
 import type { Page } from '@playwright/test';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { bridged } from './bridged.ts';
 import { apply, patiently } from './drydock.ts';
 import { test } from './fixtures.ts';

@@ -1,7 +1,7 @@
 // A cluster of Linux nodes and a Docker host: where pods go for their images and their data, and what a copy lacks.
 
 import type { Page } from '@playwright/test';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { bridged } from './bridged.ts';
 import { apply, kubectl, ok, openSandbox, patiently } from './drydock.ts';
 import { test } from './fixtures.ts';

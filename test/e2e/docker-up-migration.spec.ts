@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import type { BrowserContext } from '@playwright/test';
-import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
-import { contentsOf, finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { contentsOf, finished, type TestUser, testUser } from '../../src/cli/bridge/up/testing/up-command.ts';
+import { findKubectl } from '../../src/kubernetes/api/testing/real-kubectl.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { buildRelease, commandOf } from '../compatibility/upgrade/build-release.ts';
 import { patiently } from './drydock.ts';
 import { test } from './fixtures.ts';

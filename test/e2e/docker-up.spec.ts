@@ -1,9 +1,9 @@
 // The page as a viewer of the cluster from `drydock up`, beside the real kubectl.
 
 import type { BrowserContext, Page } from '@playwright/test';
-import { findKubectl } from '../../src/api/testing/real-kubectl.ts';
-import { finished, type TestUser, testUser } from '../../src/bridge/up/testing/up-command.ts';
-import { noEngine, startTestEngine, type TestEngine } from '../../src/cri/docker/testing/engine.ts';
+import { finished, type TestUser, testUser } from '../../src/cli/bridge/up/testing/up-command.ts';
+import { findKubectl } from '../../src/kubernetes/api/testing/real-kubectl.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../src/nodes/docker/testing/engine.ts';
 import { patiently } from './drydock.ts';
 import { test } from './fixtures.ts';
 

@@ -1,15 +1,15 @@
-// src/files against a real browser's unloading, quota and storage clearing, in an otherwise empty page.
+// src/base/files against a real browser's unloading, quota and storage clearing, in an otherwise empty page.
 
 import { test as base, chromium, expect, type Page } from '@playwright/test';
 import { buildSync } from 'esbuild';
-import type { FileTree } from '../../src/files/file-tree.ts';
+import type { FileTree } from '../../src/base/files/file-tree.ts';
 
 declare const tree: FileTree;
 
 const [bundle] = buildSync({
   stdin: {
     contents: `import { openFileTree } from './indexeddb.ts'; window.tree = await openFileTree('test');`,
-    resolveDir: 'src/files',
+    resolveDir: 'src/base/files',
   },
   bundle: true,
   format: 'esm',

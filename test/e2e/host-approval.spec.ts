@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { OciLayout, tarOf } from '../../src/image-store/testing/oci-layout.ts';
+import { OciLayout, tarOf } from '../../src/nodes/image-store/testing/oci-layout.ts';
 import {
   apply,
   choose,

@@ -1,5 +1,5 @@
 // First visits and updates on static hosts that misbehave. Faults that do not mask each other share a visit.
-// The logic is tested without a browser in src/machine/ and scripts/lib/offline.test.ts.
+// The logic is tested without a browser in src/nodes/machine/ and scripts/lib/offline.test.ts.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { packTar, type TarEntry } from 'modern-tar';
-import { unpackBytes } from '../../src/image-store/decompress.ts';
+import { unpackBytes } from '../../src/nodes/image-store/decompress.ts';
 
 const images = join(import.meta.dirname, '..', '..', 'public', 'images');
 const json = (path: string) => JSON.parse(readFileSync(join(images, path), 'utf8'));

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Page } from '@playwright/test';
 import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
-import { freePort } from '../../src/lib/testing/free-port.ts';
+import { freePort } from '../../src/base/lib/testing/free-port.ts';
 import { programsOf } from '../course/assignments/programs.ts';
 import { walkLesson } from '../course/walk/walk-lesson.ts';
 import { dist } from './as-release.ts';

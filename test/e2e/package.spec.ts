@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFile
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { unzipSync } from 'fflate';
-import { blobParts } from '../../src/image-store/blob-parts.ts';
+import { blobParts } from '../../src/nodes/image-store/blob-parts.ts';
 import { programsOf } from '../course/assignments/programs.ts';
 import { test } from './fixtures.ts';
 import { withoutLinux } from './options.ts';

@@ -1,4 +1,4 @@
-// The storage that Chromium charges to the site after it is closed and reopened (src/env/worker/opfs-repair.ts).
+// The storage that Chromium charges to the site after it is closed and reopened (src/base/env/worker/opfs-repair.ts).
 
 import type { Page } from '@playwright/test';
 import { patiently as expect, ok, openPage } from './drydock.ts';

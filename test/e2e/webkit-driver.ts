@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
-import { freePort } from '../../src/lib/testing/free-port.ts';
+import { freePort } from '../../src/base/lib/testing/free-port.ts';
 import type { BrowserTab } from './storage-flows.ts';
 
 export type WebKit = Awaited<ReturnType<typeof launchWebKit>>;

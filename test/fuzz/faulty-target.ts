@@ -1,6 +1,6 @@
 // A target with one fault of each kind, in the order of its seeds from 1, to test the fuzzer itself.
 
-import { seededRandom } from '../../src/env/random.ts';
+import { seededRandom } from '../../src/base/env/random.ts';
 import type { FuzzTarget } from './target.ts';
 
 function fill(next: () => unknown): void {

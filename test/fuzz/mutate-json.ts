@@ -1,6 +1,6 @@
 // Random edits that keep a JSON document valid, so that they reach the code behind the parser.
 
-import { pick, type Random, randomInt } from '../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../src/base/env/random.ts';
 import { mutateText } from './mutate.ts';
 
 const otherValues: unknown[] = [

@@ -1,6 +1,6 @@
 // Random edits that turn a valid input into a damaged or very large one.
 
-import { pick, type Random, randomInt } from '../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../src/base/env/random.ts';
 
 const maxEdits = 4;
 const maxSliceLength = 40;

@@ -1,8 +1,8 @@
 // Generates small npm registries whose packages conflict often, for the fuzz targets and test/bench/npm-updates.ts.
 
 import assert from 'node:assert';
-import { pick, type Random, randomInt } from '../../src/env/random.ts';
-import type { Bytes } from '../../src/image-store/file-tree.ts';
+import { pick, type Random, randomInt } from '../../src/base/env/random.ts';
+import type { Bytes } from '../../src/nodes/image-store/file-tree.ts';
 import type { Installation } from '../../src/package-managers/npm/install.ts';
 import { type Invocation, type PackageJson, readInvocation } from '../../src/package-managers/npm/invocation.ts';
 import type { Locked } from '../../src/package-managers/npm/lock.ts';

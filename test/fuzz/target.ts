@@ -1,6 +1,6 @@
 // What the fuzzer needs to know about a parser. Each file in targets/ exports a `FuzzTarget` as its default.
 
-import type { Random } from '../../src/env/random.ts';
+import type { Random } from '../../src/base/env/random.ts';
 
 export interface FuzzTarget<Input = unknown> {
   /** Depends only on `random`, so that a seed reproduces the input. */

@@ -1,7 +1,7 @@
 // Runs one target's seeds in a worker thread, which `supervise.ts` watches and can terminate.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { seededRandom } from '../../src/env/random.ts';
+import { seededRandom } from '../../src/base/env/random.ts';
 import type { FuzzTarget } from './target.ts';
 
 export interface Job {

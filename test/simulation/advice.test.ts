@@ -1,7 +1,7 @@
 // Follows the advice of diagnoses in the terminal's shell, and checks that the symptom goes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Pod } from '../../src/api/generated/types.ts';
+import { poll } from '../../src/base/lib/testing/poll.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
 import type { ClusterReader } from '../../src/explain/cluster-reader.ts';
 import { explain } from '../../src/explain/diagnose/diagnose.ts';
@@ -9,7 +9,7 @@ import type { AdviceCase } from '../../src/explain/testing/advice-case.ts';
 import { clusterAdvice, podNetworkAdvice } from '../../src/explain/testing/cluster-advice.ts';
 import { isFixing } from '../../src/explain/testing/suggested-commands.ts';
 import { workloadAdvice } from '../../src/explain/testing/workload-advice.ts';
-import { poll } from '../../src/lib/testing/poll.ts';
+import type { Pod } from '../../src/kubernetes/api/generated/types.ts';
 import { readerOf } from '../integration/support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../integration/support/index.ts';
 import { openTerminal } from '../integration/support/terminal.ts';

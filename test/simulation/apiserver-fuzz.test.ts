@@ -2,8 +2,8 @@
 // sets the count.
 
 import { beforeAll, expect, test } from 'vitest';
-import { type Harness, startHarness } from '../../src/apiserver/testing/harness.ts';
-import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
+import { pick, type Random, randomInt, seededRandom } from '../../src/base/env/random.ts';
+import { type Harness, startHarness } from '../../src/kubernetes/apiserver/testing/harness.ts';
 
 const count = Number(process.env['DRYDOCK_FUZZ'] ?? 100_000);
 let api: Harness;

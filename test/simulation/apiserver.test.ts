@@ -3,10 +3,10 @@
 // failure prints its seed.
 
 import { describe, expect, test } from 'vitest';
-import { type ApiServer, createApiServer } from '../../src/apiserver/index.ts';
-import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
-import { Simulation } from '../../src/env/simulated/simulation.ts';
-import { startStandaloneEtcd } from '../../src/etcd/standalone.ts';
+import { pick, type Random, randomInt, seededRandom } from '../../src/base/env/random.ts';
+import { Simulation } from '../../src/base/env/simulated/simulation.ts';
+import { type ApiServer, createApiServer } from '../../src/kubernetes/apiserver/index.ts';
+import { startStandaloneEtcd } from '../../src/kubernetes/etcd/standalone.ts';
 import { seedCount } from './seed-count.ts';
 
 const seeds = seedCount(6);

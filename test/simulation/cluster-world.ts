@@ -5,9 +5,9 @@
 // skewed. After healing, the cluster must converge to the state of a fault-free run. The scenario's invariants are
 // checked throughout.
 
+import { pick, type Random, randomInt, seededRandom } from '../../src/base/env/random.ts';
+import { createMemoryDisks } from '../../src/base/env/simulated/memory-disk.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
-import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
 import { deploymentScenario } from './cluster-deployments.ts';
 import { volumeScenario } from './cluster-disks.ts';
 import { setScenario } from './cluster-sets.ts';

@@ -2,8 +2,9 @@
 // servers restart and caches go stale. The final state must match a fault-free run.
 
 import { describe, expect, test, vi } from 'vitest';
-import type { Deployment } from '../../src/api/generated/types.ts';
-import { isReady } from '../../src/api/helpers/readiness.ts';
+import { randomInt } from '../../src/base/env/random.ts';
+import type { Deployment } from '../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../src/kubernetes/api/helpers/readiness.ts';
 import {
   type Draft,
   deployments,
@@ -12,9 +13,8 @@ import {
   pods,
   replicaSets,
   services,
-} from '../../src/client/index.ts';
-import { ControllerCluster } from '../../src/controllers/testing/controller-cluster.ts';
-import { randomInt } from '../../src/env/random.ts';
+} from '../../src/kubernetes/client/index.ts';
+import { ControllerCluster } from '../../src/kubernetes/controllers/testing/controller-cluster.ts';
 
 const seeds = Number(process.env['SIMULATION_SEEDS'] ?? 4);
 // Virtual time costs real time on a busy machine.

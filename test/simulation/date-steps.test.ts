@@ -1,8 +1,8 @@
 // When the date steps, as after a sleep or on a busy computer, nothing that waits for elapsed time happens early.
 
 import { expect, test } from 'vitest';
-import type { Job, Lease, Pod } from '../../src/api/generated/types.ts';
 import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
+import type { Job, Lease, Pod } from '../../src/kubernetes/api/generated/types.ts';
 
 const { cluster, pass, call, send } = useSimulatedCluster();
 const { simulation } = cluster;

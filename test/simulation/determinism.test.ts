@@ -2,13 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { readOptions } from '../../src/bridge/library/options.ts';
-import { startInVirtualTime } from '../../src/bridge/library/virtual-time.ts';
+import { pick, seededRandom } from '../../src/base/env/random.ts';
+import { createMemoryDisks } from '../../src/base/env/simulated/memory-disk.ts';
+import { readOptions } from '../../src/cli/bridge/library/options.ts';
+import { startInVirtualTime } from '../../src/cli/bridge/library/virtual-time.ts';
 import { type InProcessCluster, startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import type { SimulatedHost } from '../../src/cluster/in-process/simulated-host.ts';
-import { pick, seededRandom } from '../../src/env/random.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { createEtcdClient } from '../../src/etcd/client/index.ts';
+import { createEtcdClient } from '../../src/kubernetes/etcd/client/index.ts';
 import { seedCount } from './seed-count.ts';
 
 type Simulated = InProcessCluster<SimulatedHost>;

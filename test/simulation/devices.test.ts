@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { explain } from '../../src/explain/diagnose/diagnose.ts';
-import { loadAllocator } from '../../src/scheduler/plugins/dynamicresources/index.ts';
+import { loadAllocator } from '../../src/kubernetes/scheduler/plugins/dynamicresources/index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind
 type Any = any;

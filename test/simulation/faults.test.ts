@@ -2,15 +2,15 @@
 // really does: just after the fault, once it has reacted, just after the remedy, and once it has recovered.
 
 import { beforeAll, expect, test, vi } from 'vitest';
-import type { Node, Pod } from '../../src/api/generated/types.ts';
-import { isReady } from '../../src/api/helpers/readiness.ts';
+import { memoryFiles } from '../../src/base/files/memory-files.ts';
 import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { findStuck } from '../../src/explain/diagnose/stuck.ts';
-import { memoryFiles } from '../../src/files/memory-files.ts';
-import { createKubeconfig } from '../../src/kubectl/index.ts';
+import type { Node, Pod } from '../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../src/kubernetes/api/helpers/readiness.ts';
 import type { ShellIo } from '../../src/shell/command.ts';
 import { collector } from '../../src/shell/interpreter/streams.ts';
 import { Shell } from '../../src/shell/shell.ts';
+import { createKubeconfig } from '../../src/tools/kubectl/index.ts';
 import { clusterStatus } from '../../src/ui/app/top-bar/cluster-status.ts';
 import { canFastForward, faultRows } from '../../src/ui/faults/rows.ts';
 import { allScenarios, type FaultScenario } from '../../src/ui/faults/scenarios.ts';
@@ -122,7 +122,9 @@ beforeAll(async () => {
   // Virtual time does not wait for modules that load on demand.
   await Promise.all([
     import('../../src/shell/commands/why/why.ts'),
-    ...['get', 'create', 'run', 'expose', 'delete'].map((name) => import(`../../src/kubectl/commands/${name}.ts`)),
+    ...['get', 'create', 'run', 'expose', 'delete'].map(
+      (name) => import(`../../src/tools/kubectl/commands/${name}.ts`),
+    ),
   ]);
   const { clock } = simulation.env('terminal');
   const silent = { stdout() {}, stderr() {} };

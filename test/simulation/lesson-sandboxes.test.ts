@@ -6,6 +6,10 @@
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { lessonFolders, loadFolder } from '../../scripts/lib/lesson-folders.ts';
+import { pick, type Random, seededRandom, shuffled } from '../../src/base/env/random.ts';
+import { createMemoryDisks, type MemoryDisks } from '../../src/base/env/simulated/memory-disk.ts';
+import { exportEntries } from '../../src/base/files/archive.ts';
+import { getOrInsert } from '../../src/base/lib/maps.ts';
 import { startSimulatedCluster } from '../../src/cluster/in-process/in-process-cluster.ts';
 import { withSandboxFiles } from '../../src/cluster/storage/files/files.ts';
 import { deleteSandbox } from '../../src/cluster/storage/sandboxes/delete.ts';
@@ -14,9 +18,6 @@ import { redirectTo } from '../../src/cluster/storage/sandboxes/navigation.ts';
 import { settingsOf } from '../../src/cluster/storage/sandboxes/settings.ts';
 import { stubBrowser, unstubBrowser } from '../../src/cluster/storage/testing/browser.ts';
 import { openPage } from '../../src/cluster/storage/testing/page.ts';
-import { pick, type Random, seededRandom, shuffled } from '../../src/env/random.ts';
-import { createMemoryDisks, type MemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { exportEntries } from '../../src/files/archive.ts';
 import { storageId } from '../../src/lessons/progress/former-ids.ts';
 import { planCluster } from '../../src/lessons/runner/cluster-plan.ts';
 import { waitForNodes } from '../../src/lessons/runner/lifecycle.ts';
@@ -27,7 +28,6 @@ import { hostIn, recordIn } from '../../src/lessons/sandboxes/stored.ts';
 import { applySolution } from '../../src/lessons/testing/apply-solution.ts';
 import { smallConfig } from '../../src/lessons/testing/simulated.ts';
 import { commandsFor, terminalFor } from '../../src/lessons/verify/commands.ts';
-import { getOrInsert } from '../../src/lib/maps.ts';
 import { EditorFiles } from '../../src/ui/state/files/files.svelte.ts';
 import { giveLessonFiles } from '../../src/ui/state/files/lesson-files.ts';
 import { seedCount } from './seed-count.ts';

@@ -1,7 +1,7 @@
 // Tests the controller simulation itself: scenarios pass without faults, and broken controllers are detected.
 
 import { expect, test } from 'vitest';
-import { pods } from '../../src/client/index.ts';
+import { pods } from '../../src/kubernetes/client/index.ts';
 import type { Scenario } from './loops/scenario.ts';
 import { runLoops, scenarios } from './loops/world.ts';
 

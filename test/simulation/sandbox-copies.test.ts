@@ -1,9 +1,9 @@
 // The law of copies: whatever can be read or recovered in a sandbox can be in its file, duplicate or backup.
 
 import { afterEach, expect, test, vi } from 'vitest';
+import { randomInt, seededRandom } from '../../src/base/env/random.ts';
 import { kubeadmConfig } from '../../src/cluster/config/config.ts';
 import { backupAtRevision } from '../../src/cluster/storage/etcd/etcd-backup.ts';
-import { randomInt, seededRandom } from '../../src/env/random.ts';
 import { takeStep } from './copies/history.ts';
 import { configMapsOf, observe, waitForBoot } from './copies/observe.ts';
 import { copyKinds, World } from './copies/world.ts';

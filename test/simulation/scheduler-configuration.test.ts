@@ -11,7 +11,7 @@ const send = async (method: string, path: string, body?: object) => (await call(
 /** The first configuration is read by code that is loaded then, in real time. */
 async function pass(seconds: number): Promise<void> {
   await cluster.simulation.run(1000);
-  await import('../../src/scheduler/config/read.ts');
+  await import('../../src/kubernetes/scheduler/config/read.ts');
   await cluster.simulation.run((seconds - 1) * 1000);
 }
 

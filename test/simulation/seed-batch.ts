@@ -1,4 +1,4 @@
-import { fullOnly, releaseOnly, sampleSeed, skipIf } from '../../src/lib/testing/skip.ts';
+import { fullOnly, releaseOnly, sampleSeed, skipIf } from '../../src/base/lib/testing/skip.ts';
 
 const seedsChosen = Boolean(process.env['DRYDOCK_SEEDS']);
 

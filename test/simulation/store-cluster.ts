@@ -2,13 +2,13 @@
 // store-world.ts omits. Members are killed, partitioned, paused, skewed and wiped while clients write, read, watch and
 // compact. With `changesMembers`, an operator adds, promotes and removes members instead of disks being wiped.
 
-import { pick, randomInt, shuffled } from '../../src/env/random.ts';
-import { createMemoryDisks } from '../../src/env/simulated/memory-disk.ts';
-import { Simulation } from '../../src/env/simulated/simulation.ts';
-import type { Member } from '../../src/etcd/api/types.ts';
-import { createEtcdClient } from '../../src/etcd/client/index.ts';
-import { type EtcdClient, EtcdError } from '../../src/etcd/client/types.ts';
-import { type RunningEtcdMember, startEtcdMember } from '../../src/etcd/index.ts';
+import { pick, randomInt, shuffled } from '../../src/base/env/random.ts';
+import { createMemoryDisks } from '../../src/base/env/simulated/memory-disk.ts';
+import { Simulation } from '../../src/base/env/simulated/simulation.ts';
+import type { Member } from '../../src/kubernetes/etcd/api/types.ts';
+import { createEtcdClient } from '../../src/kubernetes/etcd/client/index.ts';
+import { type EtcdClient, EtcdError } from '../../src/kubernetes/etcd/client/types.ts';
+import { type RunningEtcdMember, startEtcdMember } from '../../src/kubernetes/etcd/index.ts';
 import { Invariants } from './store-invariants.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
 import { operate } from './store-operator.ts';

@@ -1,11 +1,11 @@
 // A simulated member's disk: log records and one snapshot. Writes take time, and crashes can interrupt them.
 
-import type { Random } from '../../src/env/random.ts';
-import type { RaftLog } from '../../src/etcd/raft/log.ts';
-import type { ConfState, HardState, Unsaved } from '../../src/etcd/raft/types.ts';
-import type { SnapshotData } from '../../src/etcd/server/replica.ts';
-import { decodeRecord, encodeRecord } from '../../src/etcd/wal/records.ts';
-import { restoreLog } from '../../src/etcd/wal/restore.ts';
+import type { Random } from '../../src/base/env/random.ts';
+import type { RaftLog } from '../../src/kubernetes/etcd/raft/log.ts';
+import type { ConfState, HardState, Unsaved } from '../../src/kubernetes/etcd/raft/types.ts';
+import type { SnapshotData } from '../../src/kubernetes/etcd/server/replica.ts';
+import { decodeRecord, encodeRecord } from '../../src/kubernetes/etcd/wal/records.ts';
+import { restoreLog } from '../../src/kubernetes/etcd/wal/restore.ts';
 
 export interface StoredSnapshot {
   index: number;

@@ -1,7 +1,7 @@
 // Random faults and membership changes for a simulated run.
 
-import { pick, randomInt, shuffled } from '../../src/env/random.ts';
-import type { ConfChange } from '../../src/etcd/raft/types.ts';
+import { pick, randomInt, shuffled } from '../../src/base/env/random.ts';
+import type { ConfChange } from '../../src/kubernetes/etcd/raft/types.ts';
 import { StoreDisk } from './store-disk.ts';
 import type { EtcdSimulation } from './store-world.ts';
 

@@ -1,8 +1,8 @@
 // etcd's history, as recorded by the first member to apply each revision. Other members and watch streams are checked
 // against it.
 
-import type { Version } from '../../src/etcd/mvcc/store.ts';
-import type { State } from '../../src/etcd/server/state.ts';
+import type { Version } from '../../src/kubernetes/etcd/mvcc/store.ts';
+import type { State } from '../../src/kubernetes/etcd/server/state.ts';
 import { Violation } from './store-invariants.ts';
 
 export class History {

@@ -1,7 +1,7 @@
 // Raft's safety properties, checked after every step: election safety, log matching, leader completeness and state
 // machine safety. Only the stepped member's new state is checked, against a record of everything seen.
 
-import type { Raft } from '../../src/etcd/raft/raft.ts';
+import type { Raft } from '../../src/kubernetes/etcd/raft/raft.ts';
 
 interface Seen {
   term: number;

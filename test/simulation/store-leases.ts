@@ -1,8 +1,8 @@
 // Clients that grant leases, attach keys and may keep them alive. No lease may expire before its last promised deadline
 // on the fastest clock, or long outlive its last keep-alive.
 
-import { pick, type Random, randomInt } from '../../src/env/random.ts';
-import type { Command } from '../../src/etcd/server/commands.ts';
+import { pick, type Random, randomInt } from '../../src/base/env/random.ts';
+import type { Command } from '../../src/kubernetes/etcd/server/commands.ts';
 import { type EtcdSimulation, maxClockRate, type Node } from './store-world.ts';
 
 interface Held {

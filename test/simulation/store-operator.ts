@@ -1,9 +1,9 @@
 // An operator who changes the membership of store-cluster.ts through the JSON API, and starts the members it adds.
 
-import { pick, randomInt } from '../../src/env/random.ts';
-import type { Simulation } from '../../src/env/simulated/simulation.ts';
-import type { Member } from '../../src/etcd/api/types.ts';
-import { memberApi } from '../../src/etcd/client/member-api.ts';
+import { pick, randomInt } from '../../src/base/env/random.ts';
+import type { Simulation } from '../../src/base/env/simulated/simulation.ts';
+import type { Member } from '../../src/kubernetes/etcd/api/types.ts';
+import { memberApi } from '../../src/kubernetes/etcd/client/member-api.ts';
 
 export interface Operated {
   simulation: Simulation;

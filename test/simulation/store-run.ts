@@ -1,6 +1,6 @@
 // A full run: cluster, fault injection, clients, watchers and verification.
 
-import { pick, type Random, randomInt } from '../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../src/base/env/random.ts';
 import { injectFaults } from './store-faults.ts';
 import { LeaseClients } from './store-leases.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';

@@ -1,7 +1,7 @@
 // Creates stale leaders, which lease-based reads must tolerate. The leader's clock is slow and the others' fast. It is
 // partitioned when its lease is freshest: abruptly, after its supporters restart, or during a leadership transfer.
 
-import { pick, randomInt, shuffled } from '../../src/env/random.ts';
+import { pick, randomInt, shuffled } from '../../src/base/env/random.ts';
 import type { EtcdSimulation, Node } from './store-world.ts';
 
 export function createStaleLeaders(world: EtcdSimulation, until: number): void {

@@ -1,6 +1,6 @@
 // Random runs whose faults target elections (storm) or commits (duel).
 
-import { pick, randomInt, shuffled } from '../../src/env/random.ts';
+import { pick, randomInt, shuffled } from '../../src/base/env/random.ts';
 import type { EtcdSimulation, Node } from './store-world.ts';
 
 /** Constant, often concurrent elections. A member may crash and restart just as it votes or wins. */

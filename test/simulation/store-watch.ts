@@ -1,8 +1,8 @@
 // A sometimes slow client that watches all keys, fails over when its member dies, and relists after compaction.
 
-import { pick } from '../../src/env/random.ts';
-import type { Event } from '../../src/etcd/api/types.ts';
-import type { Watcher } from '../../src/etcd/mvcc/watch-hub.ts';
+import { pick } from '../../src/base/env/random.ts';
+import type { Event } from '../../src/kubernetes/etcd/api/types.ts';
+import type { Watcher } from '../../src/kubernetes/etcd/mvcc/watch-hub.ts';
 import type { EtcdSimulation, Node } from './store-world.ts';
 
 const all = { key: 'a', end: 'z' };

@@ -5,17 +5,17 @@
 // Invariants are checked after every event. After healing, members must agree, histories must be linearizable, watch
 // streams complete and leases expired. store-cluster.ts simulates complete members with HTTP.
 
-import { pick, type Random, randomInt, seededRandom } from '../../src/env/random.ts';
-import { TimerHeap } from '../../src/env/timer-heap.ts';
-import { WatchHub } from '../../src/etcd/mvcc/watch-hub.ts';
-import { changeConf } from '../../src/etcd/raft/quorum.ts';
-import { Raft } from '../../src/etcd/raft/raft.ts';
-import { type ConfChange, type ConfState, EntryKind, type Message } from '../../src/etcd/raft/types.ts';
-import type { Command } from '../../src/etcd/server/commands.ts';
-import { LeaseKeeper } from '../../src/etcd/server/lease-keeper.ts';
-import { Replica } from '../../src/etcd/server/replica.ts';
-import { loadSnapshot, type StateSnapshot, takeSnapshot } from '../../src/etcd/server/snapshot.ts';
-import { State } from '../../src/etcd/server/state.ts';
+import { pick, type Random, randomInt, seededRandom } from '../../src/base/env/random.ts';
+import { TimerHeap } from '../../src/base/env/timer-heap.ts';
+import { WatchHub } from '../../src/kubernetes/etcd/mvcc/watch-hub.ts';
+import { changeConf } from '../../src/kubernetes/etcd/raft/quorum.ts';
+import { Raft } from '../../src/kubernetes/etcd/raft/raft.ts';
+import { type ConfChange, type ConfState, EntryKind, type Message } from '../../src/kubernetes/etcd/raft/types.ts';
+import type { Command } from '../../src/kubernetes/etcd/server/commands.ts';
+import { LeaseKeeper } from '../../src/kubernetes/etcd/server/lease-keeper.ts';
+import { Replica } from '../../src/kubernetes/etcd/server/replica.ts';
+import { loadSnapshot, type StateSnapshot, takeSnapshot } from '../../src/kubernetes/etcd/server/snapshot.ts';
+import { State } from '../../src/kubernetes/etcd/server/state.ts';
 import { StoreDisk } from './store-disk.ts';
 import { History } from './store-history.ts';
 import { Invariants, Violation } from './store-invariants.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fullOnly, skipIf } from '../../src/lib/testing/skip.ts';
+import { fullOnly, skipIf } from '../../src/base/lib/testing/skip.ts';
 import { testBatch } from './seed-batch.ts';
 import { seedCount } from './seed-count.ts';
 import { isLinearizable, type Operation, type RegisterInput, registerModel } from './store-linearizability.ts';
@@ -74,7 +74,7 @@ describe.each(['storm', 'duel', 'lease'] as const)('targeted simulation: %s', (m
 });
 
 skipIf(fullOnly).describe('a deliberately broken etcd is detected', () => {
-  // random seeds find each; the scripted figure 8 of src/etcd/raft/figure-8.test.ts shows the first one step by step
+  // random seeds find each; the scripted figure 8 of src/kubernetes/etcd/raft/figure-8.test.ts shows the first one step by step
   const mutations: { mutation: Mutation; mode: 'faults' | 'storm' | 'duel' | 'lease' }[] = [
     { mutation: 'commit older term', mode: 'duel' },
     { mutation: 'ack before persist', mode: 'storm' },

@@ -1,12 +1,12 @@
 // Diagnoses that rest on a controller's own error or limit, or on a pod that only etcd's history still has.
 
 import { beforeAll, expect, test } from 'vitest';
-import { collectionPath } from '../../src/api/paths.ts';
-import { findKind } from '../../src/api/resources.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { explain } from '../../src/explain/diagnose/diagnose.ts';
 import { resource } from '../../src/explain/testing/advice-case.ts';
 import { busybox, deployment, type Json, shellCommand } from '../../src/explain/testing/stuck-state.ts';
+import { collectionPath } from '../../src/kubernetes/api/paths.ts';
+import { findKind } from '../../src/kubernetes/api/resources.ts';
 
 const { cluster, pass, send, reader } = useSimulatedCluster(singleControlPlane);
 const pathOf = (apiVersion: unknown, kind: unknown) => collectionPath(findKind(`${apiVersion}`, `${kind}`)!, 'default');

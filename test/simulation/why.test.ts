@@ -1,12 +1,12 @@
 import { beforeAll, expect, test } from 'vitest';
+import { memoryFiles } from '../../src/base/files/memory-files.ts';
 import { useSimulatedCluster } from '../../src/cluster/testing/simulated-cluster.ts';
 import { conclude } from '../../src/explain/causes/render.ts';
-import { memoryFiles } from '../../src/files/memory-files.ts';
-import { createKubeconfig } from '../../src/kubectl/index.ts';
 import type { ShellIo } from '../../src/shell/command.ts';
 import { format, toReport } from '../../src/shell/commands/why/report.ts';
 import { collector } from '../../src/shell/interpreter/streams.ts';
 import { Shell } from '../../src/shell/shell.ts';
+import { createKubeconfig } from '../../src/tools/kubectl/index.ts';
 
 const { cluster } = useSimulatedCluster();
 let io: ShellIo;
@@ -22,9 +22,9 @@ beforeAll(async () => {
   await Promise.all([
     import('../../src/shell/commands/why/why.ts'),
     import('../../src/shell/completion/complete.ts'),
-    import('../../src/kubectl/commands/get.ts'),
-    import('../../src/kubectl/commands/create.ts'),
-    import('../../src/kubectl/commands/scale.ts'),
+    import('../../src/tools/kubectl/commands/get.ts'),
+    import('../../src/tools/kubectl/commands/create.ts'),
+    import('../../src/tools/kubectl/commands/scale.ts'),
   ]);
   const { fetch, simulation } = cluster;
   const { clock } = simulation.env('terminal');

@@ -2,7 +2,7 @@
 
 import type { Cluster, Faults } from '../../src/cluster/cluster.ts';
 import { defaultClusterConfig } from '../../src/cluster/config/config.ts';
-import { startCluster } from '../../src/etcd/testing/cluster.ts';
+import { startCluster } from '../../src/kubernetes/etcd/testing/cluster.ts';
 import { openTerminal } from '../integration/support/terminal.ts';
 import { virtualTime } from '../integration/support/time.ts';
 

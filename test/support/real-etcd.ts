@@ -4,7 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '../../src/lib/testing/free-port.ts';
+import { freePort } from '../../src/base/lib/testing/free-port.ts';
 
 export interface RealEtcd {
   /** "http://127.0.0.1:<port>", one a member. */

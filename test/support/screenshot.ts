@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../src/lib/errors.ts';
+import { messageOf } from '../../src/base/lib/errors.ts';
 
 export const outputFolder = process.env.DRYDOCK_TEST_OUTPUT ?? 'test-results';
 

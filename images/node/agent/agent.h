@@ -1,5 +1,5 @@
 // The guest agent: process 1 of a worker node. Everything the page asks of the node goes through it, as frames over one raw virtio-console port
-// (/dev/vport*p2). The page's half is src/machine/agent.ts; both must agree on this header.
+// (/dev/vport*p2). The page's half is src/nodes/machine/agent.ts; both must agree on this header.
 //
 // A second process of the same program has a port of its own (p3) for the node's disks (disk.c): it must go on while process 1 waits for one of them.
 //

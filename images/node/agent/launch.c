@@ -1,5 +1,5 @@
 // Starts an ordinary container without crun, whose loading and parsing cost the emulated processor twice what the start itself does. The page says in keys what the
-// bundle's specification says (src/cri/v86/containers/launch.ts).
+// bundle's specification says (src/nodes/v86/containers/launch.ts).
 //
 // Keys: bundle cgroup set* ("memory.max=1") join* (files of namespaces) mask* lock* (paths) oom readonly(1), those of a process (exec.c), and for each mount in order
 // from, type ("bind" or a file system), flags, data, to. deny* ("NUMBER ERRNO FLAGS") are the rules of a seccomp filter.

@@ -1,12 +1,12 @@
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import { parsePolicy } from '../../../src/apiserver/audit/parse-policy.ts';
-import { type AuditRule, ruleFor } from '../../../src/apiserver/audit/policy.ts';
-import type { UserInfo } from '../../../src/apiserver/request/context.ts';
-import type { RequestInfo } from '../../../src/apiserver/request/request-info.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
 import { CommandLine } from '../../../src/cluster/static-control-plane/flags/command-line.ts';
-import { cleanPath } from '../../../src/files/path.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
+import { parseYamlValue } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { parsePolicy } from '../../../src/kubernetes/apiserver/audit/parse-policy.ts';
+import { type AuditRule, ruleFor } from '../../../src/kubernetes/apiserver/audit/policy.ts';
+import type { UserInfo } from '../../../src/kubernetes/apiserver/request/context.ts';
+import type { RequestInfo } from '../../../src/kubernetes/apiserver/request/request-info.ts';
 import { componentsRun, nodeFile } from '../../_helpers/control-plane.ts';
 import { criterion, locate, must, same, saved } from '../../_helpers/criteria.ts';
 

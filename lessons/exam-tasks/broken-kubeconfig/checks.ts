@@ -1,9 +1,9 @@
 import { decodeJwt } from 'jose';
-import type { TokenReview } from '../../../src/api/generated/types.ts';
+import { attempt } from '../../../src/base/lib/errors.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
-import { parseDocuments } from '../../../src/kubectl/resource/documents.ts';
+import type { TokenReview } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { attempt } from '../../../src/lib/errors.ts';
+import { parseDocuments } from '../../../src/tools/kubectl/resource/documents.ts';
 import { nodeFile, review } from '../../_helpers/control-plane.ts';
 import { criterion, must, read, same } from '../../_helpers/criteria.ts';
 import { accountUser, allow, grantsAtLeast, readBindings } from '../../_helpers/rbac.ts';

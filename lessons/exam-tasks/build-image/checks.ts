@@ -1,5 +1,5 @@
-import { DaemonClient } from '../../../src/docker/client.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
+import { DaemonClient } from '../../../src/tools/docker/client.ts';
 import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 
 /** Whether `findImage` resolves names as Podman does. */

@@ -1,4 +1,4 @@
-import type { Container } from '../../../src/api/generated/types.ts';
+import type { Container } from '../../../src/kubernetes/api/generated/types.ts';
 import { criterion, fileAt, must, saved, templateOf } from '../../_helpers/criteria.ts';
 import { givenContainer, sameFields, stillRuns } from '../../_helpers/unchanged.ts';
 

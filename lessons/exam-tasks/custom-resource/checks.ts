@@ -1,4 +1,4 @@
-import type { ObjectMeta } from '../../../src/api/generated/types.ts';
+import type { ObjectMeta } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, must, notRecreated, same, saved } from '../../_helpers/criteria.ts';
 import { sameFields } from '../../_helpers/unchanged.ts';

@@ -1,4 +1,4 @@
-import type { Container, Namespace } from '../../../src/api/generated/types.ts';
+import type { Container, Namespace } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
 import {
   criterion,

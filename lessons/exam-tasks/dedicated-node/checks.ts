@@ -1,5 +1,5 @@
-import type { Node } from '../../../src/api/generated/types.ts';
-import { tolerates } from '../../../src/client/component-helpers/taints.ts';
+import type { Node } from '../../../src/kubernetes/api/generated/types.ts';
+import { tolerates } from '../../../src/kubernetes/client/component-helpers/taints.ts';
 import { scheduledOnlyOn } from '../../_helpers/control-plane.ts';
 import { criterion, must, templateOf } from '../../_helpers/criteria.ts';
 

@@ -1,5 +1,5 @@
-import type { PodDisruptionBudget } from '../../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
+import type { PodDisruptionBudget } from '../../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../src/kubernetes/api/selection/labels.ts';
 import { isEmpty } from '../../_helpers/control-plane.ts';
 import { criterion, must, read, rolledOut } from '../../_helpers/criteria.ts';
 

@@ -1,11 +1,11 @@
-import type { Pod, Secret } from '../../../src/api/generated/types.ts';
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import { readEncryptionConfiguration } from '../../../src/apiserver/encryption/configuration.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
+import { attempt } from '../../../src/base/lib/errors.ts';
 import { etcdApi, prefixRangeEnd } from '../../../src/cluster/etcd-api.ts';
 import { CommandLine } from '../../../src/cluster/static-control-plane/flags/command-line.ts';
-import { cleanPath } from '../../../src/files/path.ts';
+import type { Pod, Secret } from '../../../src/kubernetes/api/generated/types.ts';
+import { parseYamlValue } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { readEncryptionConfiguration } from '../../../src/kubernetes/apiserver/encryption/configuration.ts';
 import type { Look } from '../../../src/lessons/check.ts';
-import { attempt } from '../../../src/lib/errors.ts';
 import { componentsRun, nodeFile } from '../../_helpers/control-plane.ts';
 import { criterion, locate, must, same } from '../../_helpers/criteria.ts';
 

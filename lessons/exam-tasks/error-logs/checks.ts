@@ -1,4 +1,4 @@
-import type { Pod } from '../../../src/api/generated/types.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
 import { criterion, given, must, original, same, saved } from '../../_helpers/criteria.ts';
 import { sameFields } from '../../_helpers/unchanged.ts';
 

@@ -1,4 +1,4 @@
-import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
+import { parseCertificate } from '../../../src/cluster/kubeadm-files/certificates.ts';
 import { beforeRestores, etcdDataDirectory, nodeFile, snapshotAt } from '../../_helpers/control-plane.ts';
 import { criterion, must, same, saved } from '../../_helpers/criteria.ts';
 

@@ -1,9 +1,9 @@
 import { gunzipSync } from 'fflate';
-import type { Release } from '../../../src/helm/release/release.ts';
-import { at } from '../../../src/kubectl/object.ts';
+import { deepEqual } from '../../../src/base/lib/deep-equal.ts';
+import { bytesOfBase64, textOfBase64 } from '../../../src/base/lib/encoding/base64.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { deepEqual } from '../../../src/lib/deep-equal.ts';
-import { bytesOfBase64, textOfBase64 } from '../../../src/lib/encoding/base64.ts';
+import type { Release } from '../../../src/tools/helm/release/release.ts';
+import { at } from '../../../src/tools/kubectl/object.ts';
 import {
   all,
   criterion,

@@ -1,5 +1,5 @@
-import type { Deployment } from '../../../src/api/generated/types.ts';
-import { parseCertificate, profileOf } from '../../../src/kubeadm/files/certificates.ts';
+import { parseCertificate, profileOf } from '../../../src/cluster/kubeadm-files/certificates.ts';
+import type { Deployment } from '../../../src/kubernetes/api/generated/types.ts';
 import { nodeFile, nodeIsReady } from '../../_helpers/control-plane.ts';
 import { criterion, must } from '../../_helpers/criteria.ts';
 

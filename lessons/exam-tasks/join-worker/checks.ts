@@ -1,4 +1,4 @@
-import type { Secret } from '../../../src/api/generated/types.ts';
+import type { Secret } from '../../../src/kubernetes/api/generated/types.ts';
 import { clusterObject, nodeIsReady } from '../../_helpers/control-plane.ts';
 import { criterion, must } from '../../_helpers/criteria.ts';
 

@@ -1,8 +1,8 @@
-import type { Deployment } from '../../../src/api/generated/types.ts';
-import type { KubectlIo } from '../../../src/kubectl/io.ts';
-import { buildKustomization } from '../../../src/kubectl/kustomize/build.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
+import type { Deployment } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import type { KubectlIo } from '../../../src/tools/kubectl/io.ts';
+import { buildKustomization } from '../../../src/tools/kubectl/kustomize/build.ts';
 import { criterion, must, rolledOut, same, sameImage, templateOf } from '../../_helpers/criteria.ts';
 import { selectsOnly } from '../../_helpers/network.ts';
 import { filesUnchanged } from '../../_helpers/unchanged.ts';

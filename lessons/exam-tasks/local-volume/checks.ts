@@ -1,6 +1,6 @@
-import type { Node } from '../../../src/api/generated/types.ts';
-import { nodeSelectorMatches } from '../../../src/client/component-helpers/node-affinity.ts';
-import { cleanPath } from '../../../src/files/path.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
+import type { Node } from '../../../src/kubernetes/api/generated/types.ts';
+import { nodeSelectorMatches } from '../../../src/kubernetes/client/component-helpers/node-affinity.ts';
 import { clusterObject } from '../../_helpers/control-plane.ts';
 import { criterion, must, same, sameQuantity } from '../../_helpers/criteria.ts';
 import { mountsClaim } from '../../_helpers/storage.ts';

@@ -1,7 +1,7 @@
-import type { Node } from '../../../src/api/generated/types.ts';
-import { requiredNodeAffinityMatches } from '../../../src/client/component-helpers/node-affinity.ts';
-import { tolerates } from '../../../src/client/component-helpers/taints.ts';
-import { cleanPath } from '../../../src/files/path.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
+import type { Node } from '../../../src/kubernetes/api/generated/types.ts';
+import { requiredNodeAffinityMatches } from '../../../src/kubernetes/client/component-helpers/node-affinity.ts';
+import { tolerates } from '../../../src/kubernetes/client/component-helpers/taints.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, locate, mountsReadOnly, must, read, runs, same, sameImage } from '../../_helpers/criteria.ts';
 

@@ -1,4 +1,4 @@
-import type { Service } from '../../../src/api/generated/types.ts';
+import type { Service } from '../../../src/kubernetes/api/generated/types.ts';
 import { all, criterion, must, rolledOut, same, saved, templateOf } from '../../_helpers/criteria.ts';
 import { forwards, selectsNewPods, selectsOnly } from '../../_helpers/network.ts';
 import { unchanged } from '../../_helpers/unchanged.ts';

@@ -1,5 +1,5 @@
-import type { PriorityClass } from '../../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
+import type { PriorityClass } from '../../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../src/kubernetes/api/selection/labels.ts';
 import { criterion, must, read, rolledOut, same } from '../../_helpers/criteria.ts';
 
 export const checks = {

@@ -1,4 +1,4 @@
-import { cleanPath } from '../../../src/files/path.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { criterion, same } from '../../_helpers/criteria.ts';
 import { mountsClaim, volumeOf } from '../../_helpers/storage.ts';

@@ -1,5 +1,5 @@
-import type { CronJob, Deployment, PodDisruptionBudget } from '../../../src/api/generated/types.ts';
-import { labelSelectorAsSelector, selectorMatches } from '../../../src/api/selection/labels.ts';
+import type { CronJob, Deployment, PodDisruptionBudget } from '../../../src/kubernetes/api/generated/types.ts';
+import { labelSelectorAsSelector, selectorMatches } from '../../../src/kubernetes/api/selection/labels.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { criterion, must, objectsIn, read, rolledOut, same, saved, taskFiles } from '../../_helpers/criteria.ts';
 import { sameFields } from '../../_helpers/unchanged.ts';

@@ -1,4 +1,4 @@
-import type { IngressClass } from '../../../src/api/generated/types.ts';
+import type { IngressClass } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Check } from '../../../src/lessons/check.ts';
 import { criterion, must } from '../../_helpers/criteria.ts';
 import { forwards, isOnlyService, selectsDeployments } from '../../_helpers/network.ts';

@@ -1,5 +1,5 @@
+import { deepEqual } from '../../../src/base/lib/deep-equal.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
-import { deepEqual } from '../../../src/lib/deep-equal.ts';
 import {
   criterion,
   fileAt,

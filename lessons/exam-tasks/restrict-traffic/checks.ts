@@ -1,4 +1,4 @@
-import type { Namespace, NetworkPolicy } from '../../../src/api/generated/types.ts';
+import type { Namespace, NetworkPolicy } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Check, Look } from '../../../src/lessons/check.ts';
 import { all, criterion, must, read } from '../../_helpers/criteria.ts';
 import { allowed, podLike } from '../../_helpers/network.ts';

@@ -1,4 +1,4 @@
-import { classOf } from '../../../src/client/component-helpers/volumes.ts';
+import { classOf } from '../../../src/kubernetes/client/component-helpers/volumes.ts';
 import { criterion, read, same, sameQuantity } from '../../_helpers/criteria.ts';
 import { mountsClaim, volumes } from '../../_helpers/storage.ts';
 

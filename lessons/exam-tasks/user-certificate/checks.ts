@@ -1,7 +1,7 @@
-import type { CertificateSigningRequest } from '../../../src/api/generated/types.ts';
-import { proofOf } from '../../../src/controllers/certificates/client-proof.ts';
-import { withCrypto } from '../../../src/env/crypto.ts';
-import { parseCertificate } from '../../../src/kubeadm/files/certificates.ts';
+import { withCrypto } from '../../../src/base/env/crypto.ts';
+import { parseCertificate } from '../../../src/cluster/kubeadm-files/certificates.ts';
+import type { CertificateSigningRequest } from '../../../src/kubernetes/api/generated/types.ts';
+import { proofOf } from '../../../src/kubernetes/controllers/certificates/client-proof.ts';
 import type { Look } from '../../../src/lessons/check.ts';
 import { nodeFile } from '../../_helpers/control-plane.ts';
 import { criterion, must, same, saved } from '../../_helpers/criteria.ts';

@@ -1,4 +1,4 @@
-import { emulationName } from '../../api/emulation.ts';
+import { emulationName } from '../../kubernetes/api/emulation.ts';
 import type { Addon } from '../addon.ts';
 
 export const amd64Emulation: Addon = {

@@ -1,7 +1,7 @@
 import { decode, encode, type Packet } from '@dnsquery/dns-packet';
 import { describe, expect, it } from 'vitest';
-import type { EndpointSlice, Namespace, Service } from '../../api/generated/types.ts';
-import { Indexer } from '../../client/index.ts';
+import type { EndpointSlice, Namespace, Service } from '../../kubernetes/api/generated/types.ts';
+import { Indexer } from '../../kubernetes/client/index.ts';
 import { CorefileError, parseCorefile, type ServerBlock } from './corefile.ts';
 import { answer, corefileOf } from './index.ts';
 import { readQuery, writeAnswer } from './message.ts';

@@ -6,14 +6,14 @@
 // only after the initial list (earlier queries wait for it during the first five seconds); without such a block the API
 // server is not contacted.
 
-import { isPodTerminal } from '../../api/helpers/phase.ts';
-import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../client/index.ts';
-import type { ContainerHost, DatagramPort } from '../../cri/hosted-container.ts';
-import { nameserversOf } from '../../cri/pod-files.ts';
-import { every, sleep } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { heartbeatClock } from '../../env/heartbeat.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { every, sleep } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { heartbeatClock } from '../../base/env/heartbeat.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { isPodTerminal } from '../../kubernetes/api/helpers/phase.ts';
+import { endpointSlices, InformerFactory, namespaces, pods, services } from '../../kubernetes/client/index.ts';
+import type { ContainerHost, DatagramPort } from '../../kubernetes/cri/hosted-container.ts';
+import { nameserversOf } from '../../kubernetes/cri/pod-files.ts';
 import { podClient } from '../pod-client.ts';
 import { parseCorefile } from './corefile.ts';
 import { serveLookups } from './lookups.ts';

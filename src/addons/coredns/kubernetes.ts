@@ -12,8 +12,8 @@ import type {
   EndpointSlice,
   Namespace,
   Service,
-} from '../../api/generated/types.ts';
-import type { Lister } from '../../client/index.ts';
+} from '../../kubernetes/api/generated/types.ts';
+import type { Lister } from '../../kubernetes/client/index.ts';
 import type { DnsResponse, Question, Resource } from './message.ts';
 
 export interface KubernetesOptions {

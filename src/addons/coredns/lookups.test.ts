@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { lookupsPort } from '../../api/endpoints/failures.ts';
-import type { Clock } from '../../env/clock.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { lookupsPort } from '../../kubernetes/api/endpoints/failures.ts';
 import { serveLookups } from './lookups.ts';
 
 test('other pods cannot connect to the record of lookups', async () => {

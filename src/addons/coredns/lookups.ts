@@ -1,11 +1,11 @@
 // Records each client's latest queries, as evidence for diagnoses. Successes count too: they show which failures were
 // only steps of a search path.
 
-import { firstTracePort, type Lookup, lookupsPort } from '../../api/endpoints/failures.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { Clock } from '../../env/clock.ts';
-import { serveFetch } from '../../lib/http/fetch-server.ts';
-import { setNewest } from '../../lib/set-newest.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { serveFetch } from '../../base/lib/http/fetch-server.ts';
+import { setNewest } from '../../base/lib/set-newest.ts';
+import { firstTracePort, type Lookup, lookupsPort } from '../../kubernetes/api/endpoints/failures.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import type { Question } from './message.ts';
 
 const limit = 512;

@@ -1,7 +1,7 @@
 // The objects of cluster DNS, as kubeadm creates them: a Deployment `coredns` behind the Service `kube-dns`.
 
-import type { Deployment, ObjectMeta, Service, Toleration } from '../../api/generated/types.ts';
-import { configMaps, type Draft, deployments, services } from '../../client/resources.ts';
+import type { Deployment, ObjectMeta, Service, Toleration } from '../../kubernetes/api/generated/types.ts';
+import { configMaps, type Draft, deployments, services } from '../../kubernetes/client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { coreDnsImage, hostedNodeSelector, manifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
 

@@ -10,7 +10,7 @@ import {
   RECURSION_DESIRED,
   TRUNCATED_RESPONSE,
 } from '@dnsquery/dns-packet';
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import { authorityOf } from './kubernetes.ts';
 
 export interface Question {

@@ -1,6 +1,6 @@
 // The plugins of a server block, called in CoreDNS's order until one answers. Upstream: coredns.io/plugins.
 
-import { wildcardDnsAddress } from '../../lib/wildcard-dns.ts';
+import { wildcardDnsAddress } from '../../base/lib/wildcard-dns.ts';
 import type { Directive, ServerBlock } from './corefile.ts';
 import { zoneOf } from './corefile.ts';
 import { KubernetesRecords, type Objects } from './kubernetes.ts';

@@ -1,8 +1,8 @@
 import { decode, encode } from '@dnsquery/dns-packet';
 import { expect, it } from 'vitest';
-import type { Datagram } from '../../cri/hosted-container.ts';
-import { sleep } from '../../env/clock.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { Simulation } from '../../base/env/simulated/simulation.ts';
+import type { Datagram } from '../../kubernetes/cri/hosted-container.ts';
 import { type DnsHost, startCoreDns } from './index.ts';
 
 const items: Record<string, object[]> = {

@@ -1,9 +1,9 @@
 // DNS over TCP (RFC 7766): any number of length-prefixed messages per connection.
 
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { StreamReader } from '../../lib/async/stream-reader.ts';
-import { concat } from '../../lib/encoding/bytes.ts';
-import type { Duplex } from '../../lib/socket.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { StreamReader } from '../../base/lib/async/stream-reader.ts';
+import { concat } from '../../base/lib/encoding/bytes.ts';
+import type { Duplex } from '../../base/lib/socket.ts';
 
 /** The length prefix is a big-endian 16-bit number. */
 const prefixBytes = 2;

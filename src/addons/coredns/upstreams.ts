@@ -1,11 +1,11 @@
 // Forwards queries to other DNS servers, from the listening port.
 
 import { decode, encode, RECURSION_DESIRED, TRUNCATED_RESPONSE } from '@dnsquery/dns-packet';
-import type { ContainerHost, Datagram, DatagramPort } from '../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { randomInt } from '../../env/random.ts';
-import { attempt } from '../../lib/errors.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { randomInt } from '../../base/env/random.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import type { ContainerHost, Datagram, DatagramPort } from '../../kubernetes/cri/hosted-container.ts';
 import type { DnsResponse, Question } from './message.ts';
 import { exchangeOverTcp } from './tcp.ts';
 

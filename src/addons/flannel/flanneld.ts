@@ -1,18 +1,18 @@
 // flanneld: publishes its node's lease, writes subnet.env for the CNI plugin, and routes to the other nodes' leases.
 // Invariants: the configuration is read once, as upstream; a wrong one ends the daemon before it has changed anything.
 
-import type { Node } from '../../api/generated/types.ts';
-import { containsCidr } from '../../api/util/ip.ts';
-import { klog } from '../../api/util/klog.ts';
-import { containsFields } from '../../client/equality.ts';
-import { InformerFactory, nodes, type RestClient } from '../../client/index.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { executableName } from '../../cri/hosted-exec.ts';
-import { every, rfc3339, sleep } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { randomHex } from '../../env/random.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { attempt, messageOf, withErrorContext, wrapError } from '../../lib/errors.ts';
+import { every, rfc3339, sleep } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { attempt, messageOf, withErrorContext, wrapError } from '../../base/lib/errors.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { containsCidr } from '../../kubernetes/api/util/ip.ts';
+import { klog } from '../../kubernetes/api/util/klog.ts';
+import { containsFields } from '../../kubernetes/client/equality.ts';
+import { InformerFactory, nodes, type RestClient } from '../../kubernetes/client/index.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
+import { executableName } from '../../kubernetes/cri/hosted-exec.ts';
 import type { Program } from '../addon.ts';
 import { podClient } from '../pod-client.ts';
 import { annotationsOf, type Lease, leaseOf } from './lease.ts';

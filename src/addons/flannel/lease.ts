@@ -1,8 +1,8 @@
 // A lease is a node's subnet and how to reach it. Each daemon publishes its own in the annotations of its Node.
 
-import type { Node } from '../../api/generated/types.ts';
-import { parseCidr, parseIpv4 } from '../../api/names.ts';
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { parseCidr, parseIpv4 } from '../../kubernetes/api/names.ts';
 
 export interface Lease {
   subnet: string;

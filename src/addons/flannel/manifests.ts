@@ -1,7 +1,7 @@
 // The objects of upstream's kube-flannel.yml. Nodes already have the CNI plugin, so no init container installs it.
 
-import type { Container, ObjectMeta } from '../../api/generated/types.ts';
-import { configMaps, daemonSets, namespaces } from '../../client/resources.ts';
+import type { Container, ObjectMeta } from '../../kubernetes/api/generated/types.ts';
+import { configMaps, daemonSets, namespaces } from '../../kubernetes/client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { emulatedNodeSelector, manifest, readVerbs, rule, serviceAccountManifests } from '../shared/manifests.ts';
 import { configDirectory, configMapName, daemonSetName, image, namespace, version } from './names.ts';

@@ -1,8 +1,8 @@
 // Parses net-conf.json. Field names ignore case, as in Go. Every error names its field.
 
-import { parseCidr } from '../../api/names.ts';
-import { type Cidr, formatCidr, parseCidrBlock } from '../../api/util/ip.ts';
-import { withErrorContext } from '../../lib/errors.ts';
+import { withErrorContext } from '../../base/lib/errors.ts';
+import { parseCidr } from '../../kubernetes/api/names.ts';
+import { type Cidr, formatCidr, parseCidrBlock } from '../../kubernetes/api/util/ip.ts';
 
 export interface NetConf {
   network: string;

@@ -1,9 +1,9 @@
 // Keeps one route in the node's kernel for the lease of each other node.
 // Invariant: nothing is removed when the daemon stops, so traffic continues without it.
 
-import { containsCidr } from '../../api/util/ip.ts';
-import type { NodeRoute, NodeRouting, VxlanDevice } from '../../cri/node-routing.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { containsCidr } from '../../kubernetes/api/util/ip.ts';
+import type { NodeRoute, NodeRouting, VxlanDevice } from '../../kubernetes/cri/node-routing.ts';
 import type { Lease } from './lease.ts';
 import type { NetConf } from './net-conf.ts';
 

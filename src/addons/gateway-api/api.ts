@@ -1,7 +1,7 @@
 // The Gateway API kinds that are acted on, as the API server returns them: with defaults applied.
 
-import type { Condition, LabelSelector } from '../../api/generated/types.ts';
-import type { KubernetesObject, Resource } from '../../client/index.ts';
+import type { Condition, LabelSelector } from '../../kubernetes/api/generated/types.ts';
+import type { KubernetesObject, Resource } from '../../kubernetes/client/index.ts';
 
 export const group = 'gateway.networking.k8s.io';
 

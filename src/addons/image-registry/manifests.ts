@@ -1,8 +1,8 @@
 // The objects of the registry, which have the names that minikube's have.
 
-import type { ObjectMeta } from '../../api/generated/types.ts';
-import { localhostLabel } from '../../api/localhost-service.ts';
-import { deployments, persistentVolumeClaims, services } from '../../client/resources.ts';
+import type { ObjectMeta } from '../../kubernetes/api/generated/types.ts';
+import { localhostLabel } from '../../kubernetes/api/localhost-service.ts';
+import { deployments, persistentVolumeClaims, services } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { manifest } from '../shared/manifests.ts';
 

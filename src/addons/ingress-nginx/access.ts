@@ -3,14 +3,14 @@
 //
 // Invariant: a restriction that cannot be enforced denies the requests that it would have checked.
 
-import type { Ingress } from '../../api/generated/types.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
 import {
   annotationPrefix,
   isCanary,
   isProtection,
   isSwitchedOff,
   readIngressAnnotations,
-} from '../../api/support/ingress-annotations.ts';
+} from '../../kubernetes/api/support/ingress-annotations.ts';
 
 /** The data of the controller's ConfigMap. */
 export type ControllerSettings = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import { ingressClasses, ingresses } from '../../client/resources.ts';
+import { ingressClasses, ingresses } from '../../kubernetes/client/resources.ts';
 import type { Addon } from '../addon.ts';
 import { servedIngresses } from './classes.ts';
 

@@ -1,6 +1,6 @@
 // Which Ingresses the controller serves.
 
-import type { Ingress, IngressClass } from '../../api/generated/types.ts';
+import type { Ingress, IngressClass } from '../../kubernetes/api/generated/types.ts';
 
 const controllerName = 'k8s.io/ingress-nginx';
 

@@ -1,6 +1,6 @@
 // Renders sites as nginx configuration. User input (hosts, paths, rewrites) is quoted, so it stays literal.
 
-import { afterTlsPort } from '../../api/endpoints/visitor.ts';
+import { afterTlsPort } from '../../kubernetes/api/endpoints/visitor.ts';
 import { externalAuth } from './external-auth.ts';
 import type { WebhookFiles } from './flags.ts';
 import { locationBody, toHttps } from './location.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Ingress } from '../../api/generated/types.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
+import { Simulation } from '../../base/env/simulated/simulation.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { Configuration } from './configuration.ts';
 import { Nginx } from './nginx.ts';
 

@@ -3,8 +3,8 @@
 //
 // Invariant: a rejected Ingress or certificate does not affect the others.
 
-import type { Ingress } from '../../api/generated/types.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { certificatePath } from './config.ts';
 import { configurationChanged } from './log-lines.ts';
 import type { Nginx } from './nginx.ts';

@@ -1,10 +1,10 @@
 // Generates the controller's default certificate. Web Crypto runs beside the container, so an emulated node does not
 // have to compute the key. It is ECDSA P-256, which is far faster to generate and to sign with than upstream's RSA.
 
-import '../../lib/reflect-metadata.ts';
+import '../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
-import { fakeCertificate } from '../../api/support/ingress-certificate.ts';
-import { withCrypto } from '../../env/crypto.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import { fakeCertificate } from '../../kubernetes/api/support/ingress-certificate.ts';
 
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const lifetimeMs = 365 * 86_400_000;

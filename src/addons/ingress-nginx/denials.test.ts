@@ -1,8 +1,8 @@
 // A restriction is enforced or denies its routes, and the Ingress's Event names it.
 
 import { expect, test } from 'vitest';
-import type { Ingress } from '../../api/generated/types.ts';
-import { annotationPrefix } from '../../api/support/ingress-annotations.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
+import { annotationPrefix } from '../../kubernetes/api/support/ingress-annotations.ts';
 import { withDefaults } from './access.ts';
 import { denialMessage } from './denials.ts';
 import { sitesOf } from './routes.ts';

@@ -1,7 +1,7 @@
 // The Warning Events that tell why an Ingress fails closed.
 
-import type { Ingress } from '../../api/generated/types.ts';
-import { isCanary, readIngressAnnotations } from '../../api/support/ingress-annotations.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
+import { isCanary, readIngressAnnotations } from '../../kubernetes/api/support/ingress-annotations.ts';
 import {
   describeDenial,
   describeUnenforced,

@@ -1,7 +1,7 @@
 // Renders `auth-url`: before it proxies a request, nginx sends its headers to an authentication service. A 2xx response
 // admits the request, 401 and 403 are passed on, and anything else gives 500. Upstream: the authreq annotations.
 
-import { type IngressOptions, itemsOf } from '../../api/support/ingress-annotations.ts';
+import { type IngressOptions, itemsOf } from '../../kubernetes/api/support/ingress-annotations.ts';
 import type { Route } from './routes.ts';
 import { block, type Declarations, quoted } from './words.ts';
 

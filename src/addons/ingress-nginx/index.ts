@@ -3,7 +3,9 @@
 //
 // Invariants: nginx is reloaded only when its configuration changed; an Ingress has an address while it is routed.
 
-import type { Ingress, Secret } from '../../api/generated/types.ts';
+import type { Env } from '../../base/env/env.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Ingress, Secret } from '../../kubernetes/api/generated/types.ts';
 import {
   configMaps,
   endpointSlices,
@@ -14,10 +16,8 @@ import {
   type RestClient,
   secrets,
   services,
-} from '../../client/index.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { Env } from '../../env/env.ts';
-import { messageOf } from '../../lib/errors.ts';
+} from '../../kubernetes/client/index.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { podClient } from '../pod-client.ts';
 import { withDefaults } from './access.ts';
 import { servedIngresses } from './classes.ts';

@@ -1,6 +1,6 @@
 // Renders one route's nginx location from its Ingress's annotations: access control, direct responses and proxying.
 
-import { type IngressOptions, itemsOf } from '../../api/support/ingress-annotations.ts';
+import { type IngressOptions, itemsOf } from '../../kubernetes/api/support/ingress-annotations.ts';
 import { externalAuth } from './external-auth.ts';
 import type { Backend, Route } from './routes.ts';
 import { block, type Declarations, literally, quoted } from './words.ts';

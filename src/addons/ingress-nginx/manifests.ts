@@ -1,7 +1,7 @@
 // The objects of the ingress controller.
 
-import type { Deployment, IngressClass, ObjectMeta, Service } from '../../api/generated/types.ts';
-import { type Draft, deployments, ingressClasses, services } from '../../client/resources.ts';
+import type { Deployment, IngressClass, ObjectMeta, Service } from '../../kubernetes/api/generated/types.ts';
+import { type Draft, deployments, ingressClasses, services } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { hostedNodeSelector, manifest, namespaceManifest, rule, serviceAccountManifests } from '../shared/manifests.ts';
 

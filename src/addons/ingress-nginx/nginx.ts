@@ -4,8 +4,8 @@
 // Invariants: a configuration is active once nginx has created the PID file unique to it. A possibly invalid
 // configuration is never written before nginx runs, since it would abort startup and take every Ingress down.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 
 const sighup = 1;
 // Before its first reload, nginx may not handle signals yet.

@@ -4,16 +4,16 @@
 // If two Ingresses define the same host and path, the older wins. If any path of a host is a regular expression, so are
 // its prefixes, and the longest is tried first. A canary is merged into the route with the same host and path.
 
-import type { EndpointSlice, Ingress, IngressBackend, Secret, Service } from '../../api/generated/types.ts';
+import { textOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import type { EndpointSlice, Ingress, IngressBackend, Secret, Service } from '../../kubernetes/api/generated/types.ts';
 import {
   type IngressOptions,
   isCanary,
   isOlder,
   passwordSecretOf,
   readIngressAnnotations,
-} from '../../api/support/ingress-annotations.ts';
-import { textOfBase64 } from '../../lib/encoding/base64.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+} from '../../kubernetes/api/support/ingress-annotations.ts';
 import { type ControllerSettings, findDenial, hostsOf, protectionsOf, unenforcedOnCanary } from './access.ts';
 
 export interface Backend {

@@ -1,4 +1,4 @@
-import { addonLabel, managerName } from '../../api/addon-state.ts';
+import { addonLabel, managerName } from '../../kubernetes/api/addon-state.ts';
 import type { Installer } from '../installer.ts';
 import { version } from './images.ts';
 import { downloadScript, istioctlOf, releaseFiles, sampleText } from './release/files.ts';

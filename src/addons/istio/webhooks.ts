@@ -1,8 +1,8 @@
 // istiod's admission webhooks: sidecar injection, and the validation of Istio's kinds.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { configMaps, namespacedKey } from '../../client/index.ts';
-import { withErrorContext } from '../../lib/errors.ts';
+import { withErrorContext } from '../../base/lib/errors.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { configMaps, namespacedKey } from '../../kubernetes/client/index.ts';
 import type { AddonContext } from '../shared/run-controllers.ts';
 import { serveWebhooks } from '../shared/webhook.ts';
 import { istiodPorts, type MeshConfig } from './api/index.ts';

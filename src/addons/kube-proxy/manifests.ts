@@ -1,6 +1,6 @@
 // The ConfigMap that every kube-proxy watches, as kubeadm creates it, and the permission to read it.
 
-import { configMaps, roleBindings, roles } from '../../client/resources.ts';
+import { configMaps, roleBindings, roles } from '../../kubernetes/client/resources.ts';
 import type { Manifest, ManifestContext } from '../addon.ts';
 import { manifest, readVerbs, rule } from '../shared/manifests.ts';
 

@@ -1,9 +1,9 @@
 // Finds the custom resources of an add-on's kinds.
 
-import type { Resource } from '../../client/resources.ts';
-import { customResourceDefinitions } from '../../client/resources.ts';
-import { ignoreNotFound } from '../../client/rest/errors.ts';
-import type { RestClient } from '../../client/rest/rest-client.ts';
+import type { Resource } from '../../kubernetes/client/resources.ts';
+import { customResourceDefinitions } from '../../kubernetes/client/resources.ts';
+import { ignoreNotFound } from '../../kubernetes/client/rest/errors.ts';
+import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { displayName, isCrd, isInstalled } from './objects.ts';
 

@@ -1,10 +1,15 @@
 // Decides when an on-demand add-on starts, and when it stops again.
 // Invariant: it stops only if it was started on demand, and nobody has changed the workloads that would be deleted.
 
-import type { AddonSpec, AddonStatus } from '../../api/addon-state.ts';
-import { causeOf, type InformerFactory, type KubernetesObject, type RestClient } from '../../client/index.ts';
-import type { Clock } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import type { AddonSpec, AddonStatus } from '../../kubernetes/api/addon-state.ts';
+import {
+  causeOf,
+  type InformerFactory,
+  type KubernetesObject,
+  type RestClient,
+} from '../../kubernetes/client/index.ts';
 import type { Addon, Manifest, OnDemand } from '../addon.ts';
 import { isReplaced } from './install.ts';
 import { otherInstaller } from './legacy.ts';

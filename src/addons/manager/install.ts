@@ -3,10 +3,10 @@
 // Invariants: an object that someone else created is never changed; an upgrade keeps the user's edits and deletions;
 // an interrupted installation can be repeated.
 
-import { addonLabel, managerName } from '../../api/addon-state.ts';
-import type { CustomResourceDefinition, Deployment, ManagedFieldsEntry } from '../../api/generated/types.ts';
-import { containsFields, hashOf, semanticEqual } from '../../client/equality.ts';
-import { customResourceDefinitions, deployments, type RestClient } from '../../client/index.ts';
+import { addonLabel, managerName } from '../../kubernetes/api/addon-state.ts';
+import type { CustomResourceDefinition, Deployment, ManagedFieldsEntry } from '../../kubernetes/api/generated/types.ts';
+import { containsFields, hashOf, semanticEqual } from '../../kubernetes/client/equality.ts';
+import { customResourceDefinitions, deployments, type RestClient } from '../../kubernetes/client/index.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { mergeUpgrade } from './merge.ts';
 import { belongsTo, deleteOwn, displayName, getLive, inInstallOrder, isCrd, resourceOf, Waiting } from './objects.ts';

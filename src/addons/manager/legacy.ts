@@ -1,10 +1,10 @@
 // Recognizes add-ons that were installed by releases without an add-on manager, which recorded no manifests.
 
-import { managerName } from '../../api/addon-state.ts';
-import type { ClusterRole, Deployment } from '../../api/generated/types.ts';
-import { containsFields } from '../../client/equality.ts';
-import { clusterRoles, type RestClient } from '../../client/index.ts';
-import { ignoreNotFound } from '../../client/rest/errors.ts';
+import { managerName } from '../../kubernetes/api/addon-state.ts';
+import type { ClusterRole, Deployment } from '../../kubernetes/api/generated/types.ts';
+import { containsFields } from '../../kubernetes/client/equality.ts';
+import { clusterRoles, type RestClient } from '../../kubernetes/client/index.ts';
+import { ignoreNotFound } from '../../kubernetes/client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { emulatedNodeSelector } from '../shared/manifests.ts';
 import { belongsTo, getLive } from './objects.ts';

@@ -1,9 +1,9 @@
 // The effect of `Addon.needsLinux`: a cluster with only hollow nodes refuses the add-on, and its pods avoid those.
 
-import type { Deployment } from '../../api/generated/types.ts';
-import { hollowNodeLabel } from '../../api/helpers/hollow-node.ts';
-import { nodes } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest/rest-client.ts';
+import type { Deployment } from '../../kubernetes/api/generated/types.ts';
+import { hollowNodeLabel } from '../../kubernetes/api/helpers/hollow-node.ts';
+import { nodes } from '../../kubernetes/client/resources.ts';
+import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { runtimeOf } from './mixed-nodes.ts';
 

@@ -1,6 +1,10 @@
 // The add-on manager: a controller that installs and removes add-ons on request, and upgrades them when it starts.
 // It does not watch their objects, so a learner can edit, break and delete those.
 
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { formatTraceparent, type TraceContext } from '../../base/env/trace.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import {
   type AddonSpec,
   type AddonStatus,
@@ -8,9 +12,9 @@ import {
   addonStateKey,
   addonStatusOf,
   managerName,
-} from '../../api/addon-state.ts';
-import type { ConfigMap } from '../../api/generated/types.ts';
-import { semanticEqual } from '../../client/equality.ts';
+} from '../../kubernetes/api/addon-state.ts';
+import type { ConfigMap } from '../../kubernetes/api/generated/types.ts';
+import { semanticEqual } from '../../kubernetes/client/equality.ts';
 import {
   causeOf,
   configMaps,
@@ -25,11 +29,7 @@ import {
   RestClient,
   referenceTo,
   WorkQueue,
-} from '../../client/index.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { formatTraceparent, type TraceContext } from '../../env/trace.ts';
-import { messageOf } from '../../lib/errors.ts';
+} from '../../kubernetes/client/index.ts';
 import type { Addon, Manifest, ManifestContext } from '../addon.ts';
 import { addons, withDependencies } from '../registry.ts';
 import { Demand } from './demand.ts';

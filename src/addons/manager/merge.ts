@@ -1,7 +1,7 @@
 // The three-way merge of an upgrade. Unlike in `kubectl apply`, the live object wins a conflict.
 
-import { containsFields, semanticEqual } from '../../client/equality.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { containsFields, semanticEqual } from '../../kubernetes/client/equality.ts';
 
 /** A list of containers, ports, variables or the like, by name. Undefined for any other value. */
 function byName(list: unknown): Record<string, unknown> | undefined {

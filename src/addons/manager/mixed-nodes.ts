@@ -1,8 +1,8 @@
 // Warns about a cluster in which an add-on's pods can land on both hollow and other nodes, which exchange no traffic.
 
-import type { Node } from '../../api/generated/types.ts';
-import { nodes } from '../../client/resources.ts';
-import type { RestClient } from '../../client/rest/rest-client.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { nodes } from '../../kubernetes/client/resources.ts';
+import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
 
 export const runtimeOf = ({ status }: Node) => status?.nodeInfo?.containerRuntimeVersion?.split(':')[0];
 

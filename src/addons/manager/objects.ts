@@ -1,11 +1,11 @@
 // Locates, orders and reads the objects that an add-on's manifests describe.
 
-import { addonLabel } from '../../api/addon-state.ts';
-import { resources } from '../../api/resources.ts';
-import { keyOf } from '../../client/cache/keys.ts';
-import type { KubernetesObject, Resource } from '../../client/resources.ts';
-import { ignoreNotFound } from '../../client/rest/errors.ts';
-import type { RestClient } from '../../client/rest/rest-client.ts';
+import { addonLabel } from '../../kubernetes/api/addon-state.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import { keyOf } from '../../kubernetes/client/cache/keys.ts';
+import type { KubernetesObject, Resource } from '../../kubernetes/client/resources.ts';
+import { ignoreNotFound } from '../../kubernetes/client/rest/errors.ts';
+import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { addons } from '../registry.ts';
 

@@ -1,11 +1,11 @@
 // Lists, enables and disables add-ons through the API server. Shared by the terminal, the page, lessons and the CLI.
 
-import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
-import type { ConfigMap, Service } from '../../api/generated/types.ts';
-import { daemonSets, deployments, endpointSlices } from '../../client/resources.ts';
-import { ignoreNotFound, isTransient } from '../../client/rest/errors.ts';
-import { RestClient, type RestConfig } from '../../client/rest/rest-client.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { addonSpecOf, addonStatusOf } from '../../kubernetes/api/addon-state.ts';
+import type { ConfigMap, Service } from '../../kubernetes/api/generated/types.ts';
+import { daemonSets, deployments, endpointSlices } from '../../kubernetes/client/resources.ts';
+import { ignoreNotFound, isTransient } from '../../kubernetes/client/rest/errors.ts';
+import { RestClient, type RestConfig } from '../../kubernetes/client/rest/rest-client.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { findAddon, listedAddons, withDependencies } from '../registry.ts';
 import { requireUnused } from './custom-resources.ts';

@@ -1,10 +1,10 @@
 // Reads and changes the ConfigMap that holds the state of the add-ons.
 
-import { type AddonSpec, addonSpecOf, addonStateKey, addonStatusOf } from '../../api/addon-state.ts';
-import type { ConfigMap } from '../../api/generated/types.ts';
-import { configMaps } from '../../client/resources.ts';
-import { ignoreNotFound, isAlreadyExists, isConflict } from '../../client/rest/errors.ts';
-import type { RestClient } from '../../client/rest/rest-client.ts';
+import { type AddonSpec, addonSpecOf, addonStateKey, addonStatusOf } from '../../kubernetes/api/addon-state.ts';
+import type { ConfigMap } from '../../kubernetes/api/generated/types.ts';
+import { configMaps } from '../../kubernetes/client/resources.ts';
+import { ignoreNotFound, isAlreadyExists, isConflict } from '../../kubernetes/client/rest/errors.ts';
+import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
 
 export type Requests = Record<string, Omit<AddonSpec, 'generation'>>;
 

@@ -1,8 +1,8 @@
 // Removes an add-on: its webhooks, its controllers and their permissions, its custom resources, and then its CRDs and
 // namespaces. Throws Waiting until everything is gone, and can be repeated.
 
-import { discoverResources, type KubernetesObject, type RestClient } from '../../client/index.ts';
-import { ignoreNotFound } from '../../client/rest/errors.ts';
+import { discoverResources, type KubernetesObject, type RestClient } from '../../kubernetes/client/index.ts';
+import { ignoreNotFound } from '../../kubernetes/client/rest/errors.ts';
 import type { Addon, Manifest } from '../addon.ts';
 import { rootCertificateConfigMaps } from '../system-namespaces.ts';
 import { customResources, requireUnused } from './custom-resources.ts';

@@ -1,6 +1,6 @@
 // The permissions that the nodes need to enforce NetworkPolicies.
 
-import { clusterRoleBindings, clusterRoles } from '../../client/resources.ts';
+import { clusterRoleBindings, clusterRoles } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { manifest, rule } from '../shared/manifests.ts';
 

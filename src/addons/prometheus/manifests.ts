@@ -1,8 +1,8 @@
 // The objects of the add-on. Prometheus reads a copy of its ConfigMap, which the image in
 // images/containers/config-reloader replaces only with files that Prometheus accepts.
 
-import type { Container, Deployment } from '../../api/generated/types.ts';
-import { configMaps, persistentVolumeClaims } from '../../client/resources.ts';
+import type { Container, Deployment } from '../../kubernetes/api/generated/types.ts';
+import { configMaps, persistentVolumeClaims } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { componentManifests, manifest, namespaceManifest, readVerbs, rule } from '../shared/manifests.ts';
 import { configFiles } from './config.ts';

@@ -1,8 +1,8 @@
 // Formats access log lines with Envoy's command operators. An operator without a value here prints "-", or null in
 // JSON.
 
-import { formatAddress } from '../../lib/http/client.ts';
-import type { HttpHeaders } from '../../lib/http/message.ts';
+import { formatAddress } from '../../base/lib/http/client.ts';
+import type { HttpHeaders } from '../../base/lib/http/message.ts';
 import type { RequestRecord } from './request-record.ts';
 
 export interface LogEntry {

@@ -1,6 +1,6 @@
 // JSON responses of a proxy's admin port.
 
-import { type HttpResponse, textResponse } from '../../lib/http/message.ts';
+import { type HttpResponse, textResponse } from '../../base/lib/http/message.ts';
 
 const redact = (key: string, value: unknown) => (key === 'privateKey' ? '[redacted]' : value);
 

@@ -1,8 +1,8 @@
 // Envoy's limits on a cluster's requests, connections, pending requests and retries. An HTTP/1.1 request occupies one
 // connection, and only connections in use are counted.
 
-import type { Cancel } from '../../env/clock.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
+import type { Cancel } from '../../base/env/clock.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
 import type { Counters } from './counters.ts';
 import { resetReply } from './local-reply.ts';
 import type { UpstreamCluster } from './model.ts';

@@ -1,8 +1,8 @@
 // The proxy's side of configuration delivery. While the controller is unreachable, the last configuration stays in use.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { sleep } from '../../env/clock.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { type ConfigRequest, type ConfigResponse, configPath } from './config-protocol.ts';
 import type { ControllerClient } from './controller-client.ts';
 import type { ProxyConfig } from './model.ts';

@@ -2,16 +2,16 @@
 // Invariant: a configuration, which may contain private keys, is sent only to its ServiceAccount.
 
 import { gzipSync } from 'fflate';
-import type { TokenReview } from '../../api/generated/types.ts';
-import type { RestClient } from '../../client/index.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { type Cancel, timeoutSignal } from '../../env/clock.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { readJson } from '../../lib/http/body.ts';
-import { HttpError, HttpHeaders, type HttpResponse, pathOf, textResponse } from '../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
-import type { Duplex } from '../../lib/socket.ts';
+import { type Cancel, timeoutSignal } from '../../base/env/clock.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { readJson } from '../../base/lib/http/body.ts';
+import { HttpError, HttpHeaders, type HttpResponse, pathOf, textResponse } from '../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../base/lib/http/server.ts';
+import type { Duplex } from '../../base/lib/socket.ts';
+import type { TokenReview } from '../../kubernetes/api/generated/types.ts';
+import type { RestClient } from '../../kubernetes/client/index.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { type ConfigRequest, configPath, pollDuration } from './config-protocol.ts';
 import type { ProxyConfig } from './model.ts';
 import { configPort } from './proxy-container.ts';

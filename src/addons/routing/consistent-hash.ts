@@ -1,12 +1,12 @@
 // Session affinity by rendezvous hashing. As with Envoy's ring hash, all proxies agree on a key's endpoint, and
 // removing an endpoint moves only its own keys.
 
-import { type Random, randomUuid } from '../../env/random.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { crc32 } from '../../lib/encoding/checksum.ts';
-import { formatAddress } from '../../lib/http/client.ts';
-import { queryOf } from '../../lib/http/message.ts';
-import type { ServerRequest } from '../../lib/http/server.ts';
+import { type Random, randomUuid } from '../../base/env/random.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { crc32 } from '../../base/lib/encoding/checksum.ts';
+import { formatAddress } from '../../base/lib/http/client.ts';
+import { queryOf } from '../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../base/lib/http/server.ts';
 import type { Endpoint, HashPolicy } from './model.ts';
 
 const unsafeInCookie = /[^\x21-\x7e]|;/g;

@@ -1,10 +1,10 @@
 // A proxy's requests to its controller: JSON over pooled connections, authenticated by the pod's token.
 
 import { gunzipSync } from 'fflate';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import { readBytes, readJson, readText } from '../../lib/http/body.ts';
-import { HttpClient } from '../../lib/http/client.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { readBytes, readJson, readText } from '../../base/lib/http/body.ts';
+import { HttpClient } from '../../base/lib/http/client.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { pollDuration } from './config-protocol.ts';
 import { configPort } from './proxy-container.ts';
 

@@ -1,6 +1,6 @@
 // The CORS filter. An origin that is not allowed gets no CORS headers, and the browser then blocks the response.
 
-import { textResponse } from '../../lib/http/message.ts';
+import { textResponse } from '../../base/lib/http/message.ts';
 import type { ProxyFilter } from './exchange.ts';
 import { matchesString } from './route-table.ts';
 

@@ -1,6 +1,6 @@
 // Chooses among weighted backends, for HTTP and TCP, and records the choice.
 
-import type { Random } from '../../env/random.ts';
+import type { Random } from '../../base/env/random.ts';
 import type { Backend, UpstreamCluster } from './model.ts';
 import type { RequestRecord } from './request-record.ts';
 

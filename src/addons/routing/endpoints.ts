@@ -1,6 +1,6 @@
 // Finds the endpoints of an upstream cluster.
 
-import type { EndpointSlice, ServicePort } from '../../api/generated/types.ts';
+import type { EndpointSlice, ServicePort } from '../../kubernetes/api/generated/types.ts';
 import type { Endpoint } from './model.ts';
 
 /** The ready endpoints of one port, given the EndpointSlices of its Service. */

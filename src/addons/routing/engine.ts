@@ -1,16 +1,16 @@
 // The proxy engine: selects a route, runs the filters and the router, and records the result.
 // Invariant: every request produces exactly one record, when its response has ended.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { Env } from '../../env/env.ts';
-import { randomUuid } from '../../env/random.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { type BodyOutcome, discard, isStream, observeStream, onResponseEnd } from '../../lib/http/body.ts';
-import { formatAddress } from '../../lib/http/client.ts';
-import { HttpError, type HttpResponse, textResponse } from '../../lib/http/message.ts';
-import type { ServerRequest } from '../../lib/http/server.ts';
-import type { ConnectionInfo } from '../../lib/socket.ts';
+import type { Env } from '../../base/env/env.ts';
+import { randomUuid } from '../../base/env/random.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { type BodyOutcome, discard, isStream, observeStream, onResponseEnd } from '../../base/lib/http/body.ts';
+import { formatAddress } from '../../base/lib/http/client.ts';
+import { HttpError, type HttpResponse, textResponse } from '../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../base/lib/http/server.ts';
+import type { ConnectionInfo } from '../../base/lib/socket.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { Exchange, type ProxyFilter } from './exchange.ts';
 import { LocalReply } from './local-reply.ts';
 import type { Listener, UpstreamCluster } from './model.ts';

@@ -1,10 +1,10 @@
 // The state of one request in a proxy: its route, timeouts and record.
 
-import type { Cancel, Clock } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import type { HttpResponse } from '../../lib/http/message.ts';
-import type { ServerRequest } from '../../lib/http/server.ts';
+import type { Cancel, Clock } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import type { HttpResponse } from '../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../base/lib/http/server.ts';
 import { LocalReply } from './local-reply.ts';
 import type { Backend, Listener, Route } from './model.ts';
 import type { RequestRecord, ResponseFlag } from './request-record.ts';

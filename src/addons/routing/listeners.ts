@@ -1,9 +1,9 @@
 // Opens and closes a proxy's ports. A changed listener keeps its socket and connections; a removed one drains.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { Env } from '../../env/env.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { type HttpHandler, type HttpServer, serveHttp } from '../../lib/http/server.ts';
+import type { Env } from '../../base/env/env.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { type HttpHandler, type HttpServer, serveHttp } from '../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { corsFilter } from './cors.ts';
 import type { ProxyEngine } from './engine.ts';
 import type { Listener, ProxyConfig } from './model.ts';

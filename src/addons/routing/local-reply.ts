@@ -1,6 +1,6 @@
 // Responses that a proxy generates itself.
 
-import { HttpError } from '../../lib/http/message.ts';
+import { HttpError } from '../../base/lib/http/message.ts';
 import type { ResponseFlag } from './request-record.ts';
 
 /** Thrown to make the proxy itself respond. The message is the body. */

@@ -1,8 +1,8 @@
 // Envoy's outlier detection by consecutive errors. Ejections expire by comparing times, so it needs no timer.
 
-import type { Clock } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { formatAddress } from '../../lib/http/client.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { formatAddress } from '../../base/lib/http/client.ts';
 import type { Counters } from './counters.ts';
 import type { Endpoint, OutlierDetection, UpstreamCluster } from './model.ts';
 import type { Decision } from './request-record.ts';

@@ -1,6 +1,6 @@
 // The container that runs the proxy program, for manifests and controllers.
 
-import type { Container } from '../../api/generated/types.ts';
+import type { Container } from '../../kubernetes/api/generated/types.ts';
 
 /** On the controller's pod and Service. */
 export const configPort = 18000;

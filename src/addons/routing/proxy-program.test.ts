@@ -1,9 +1,9 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import type { TokenReview } from '../../api/generated/types.ts';
-import type { RestClient } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
-import { textResponse } from '../../lib/http/message.ts';
-import { TestNetwork } from '../../lib/http/testing/test-network.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { textResponse } from '../../base/lib/http/message.ts';
+import { TestNetwork } from '../../base/lib/http/testing/test-network.ts';
+import type { TokenReview } from '../../kubernetes/api/generated/types.ts';
+import type { RestClient } from '../../kubernetes/client/index.ts';
 import { serveProxyConfigs } from './config-server.ts';
 import { adminPort, configPort, readinessPort } from './proxy-container.ts';
 import { runProxy } from './proxy-program.ts';

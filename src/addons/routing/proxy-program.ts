@@ -1,8 +1,8 @@
 // The proxy that serves Gateways and Knative's ingress. It has no API permissions: a controller configures it.
 
-import { sleep } from '../../env/clock.ts';
-import { type HttpRequest, type HttpResponse, pathOf, textResponse } from '../../lib/http/message.ts';
-import { serveHttp } from '../../lib/http/server.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { type HttpRequest, type HttpResponse, pathOf, textResponse } from '../../base/lib/http/message.ts';
+import { serveHttp } from '../../base/lib/http/server.ts';
 import type { Program } from '../addon.ts';
 import { accessLogLine } from './access-log.ts';
 import { adminJson } from './admin-json.ts';

@@ -1,8 +1,8 @@
 // What diagnoses read from a proxy's records. A failure is marked as outdated when the configuration that produced it
 // changes, so that it is not reported against the corrected objects.
 
-import { type HttpRequest, type HttpResponse, jsonResponse, queryOf } from '../../lib/http/message.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { type HttpRequest, type HttpResponse, jsonResponse, queryOf } from '../../base/lib/http/message.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { adminJson } from './admin-json.ts';
 import type { UpstreamCluster, VirtualHost } from './model.ts';
 import type { RequestRecord } from './request-record.ts';

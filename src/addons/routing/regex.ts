@@ -2,10 +2,10 @@
 // shares its thread with the other pods of its node, so both the size and the work per request are limited.
 
 import { RE2JS } from 're2js';
-import { messageOf } from '../../lib/errors.ts';
-import type { HttpRequest } from '../../lib/http/message.ts';
-import { getOrInsert } from '../../lib/maps.ts';
-import type { Result } from '../../lib/result.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { HttpRequest } from '../../base/lib/http/message.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import type { Result } from '../../base/lib/result.ts';
 import { LocalReply } from './local-reply.ts';
 
 const maxProgramSize = 2048;

@@ -1,12 +1,12 @@
 // Sends a request to a cluster, with per-try timeouts and retries. Failures become the responses that Envoy gives.
 
-import { type Cancel, type Clock, sleep } from '../../env/clock.ts';
-import type { Random } from '../../env/random.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { discard, isStream } from '../../lib/http/body.ts';
-import { ConnectError, ProtocolError, ResetError } from '../../lib/http/client.ts';
-import type { HttpRequest, HttpResponse } from '../../lib/http/message.ts';
+import { type Cancel, type Clock, sleep } from '../../base/env/clock.ts';
+import type { Random } from '../../base/env/random.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { discard, isStream } from '../../base/lib/http/body.ts';
+import { ConnectError, ProtocolError, ResetError } from '../../base/lib/http/client.ts';
+import type { HttpRequest, HttpResponse } from '../../base/lib/http/message.ts';
 import type { Exchange } from './exchange.ts';
 import { LocalReply, resetReply } from './local-reply.ts';
 import type { RetryPolicy } from './model.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { fieldValue } from '../../lib/http/head.ts';
-import { HttpHeaders } from '../../lib/http/message.ts';
+import { fieldValue } from '../../base/lib/http/head.ts';
+import { HttpHeaders } from '../../base/lib/http/message.ts';
 import type { RouteMatch } from './model.ts';
 import { regexError } from './regex.ts';
 import { selectByDomain, selectRoute } from './route-table.ts';

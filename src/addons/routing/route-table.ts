@@ -1,7 +1,7 @@
 // Selects the virtual host and the route for a request.
 
-import { fieldValue } from '../../lib/http/head.ts';
-import { type HttpRequest, hostnameOf, pathOf, queryOf } from '../../lib/http/message.ts';
+import { fieldValue } from '../../base/lib/http/head.ts';
+import { type HttpRequest, hostnameOf, pathOf, queryOf } from '../../base/lib/http/message.ts';
 import type { Listener, NamedMatch, PathMatch, Route, RouteMatch } from './model.ts';
 import { matchesRegex } from './regex.ts';
 

@@ -1,10 +1,10 @@
 // The last filter of a proxy: performs a route's action.
 
-import { type Clock, timeoutSignal } from '../../env/clock.ts';
-import type { Random } from '../../env/random.ts';
-import { abortable } from '../../lib/async/abortable.ts';
-import { bufferBody, isStream, readBytes } from '../../lib/http/body.ts';
-import { HttpHeaders, type HttpRequest, type HttpResponse, textResponse } from '../../lib/http/message.ts';
+import { type Clock, timeoutSignal } from '../../base/env/clock.ts';
+import type { Random } from '../../base/env/random.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
+import { bufferBody, isStream, readBytes } from '../../base/lib/http/body.ts';
+import { HttpHeaders, type HttpRequest, type HttpResponse, textResponse } from '../../base/lib/http/message.ts';
 import { hashKeyOf } from './consistent-hash.ts';
 import { pickBackend, recordCluster } from './destination.ts';
 import type { Exchange } from './exchange.ts';

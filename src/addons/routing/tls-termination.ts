@@ -1,10 +1,10 @@
 // HTTPS listeners: selects a certificate by SNI, and keeps requests on the host that their connection was opened for.
 
-import { loadModule } from '../../env/load-module.ts';
-import { hostnameOf, textResponse } from '../../lib/http/message.ts';
-import type { ServerRequest } from '../../lib/http/server.ts';
-import type { Duplex } from '../../lib/socket.ts';
-import type { TlsConnection } from '../../lib/tls/index.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { hostnameOf, textResponse } from '../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../base/lib/http/server.ts';
+import type { Duplex } from '../../base/lib/socket.ts';
+import type { TlsConnection } from '../../base/lib/tls/index.ts';
 import type { ProxyFilter } from './exchange.ts';
 import type { TlsHost } from './model.ts';
 import { selectByDomain } from './route-table.ts';
@@ -15,7 +15,7 @@ export async function terminateTls(
   now: number,
   signal: AbortSignal,
 ): Promise<Duplex> {
-  const { acceptTls } = await loadModule(() => import('../../lib/tls/index.ts'));
+  const { acceptTls } = await loadModule(() => import('../../base/lib/tls/index.ts'));
   const keyPair = (serverName = '') => {
     const host = selectByDomain(hosts, serverName);
     return host && { cert: host.certificate, key: host.privateKey };

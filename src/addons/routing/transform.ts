@@ -1,8 +1,8 @@
 // The changes that a route makes to paths and headers, and the Location of a redirect.
 
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { fieldValue, isTransportField, isValidField } from '../../lib/http/head.ts';
-import { type HttpHeaders, type HttpRequest, hostnameOf, pathOf } from '../../lib/http/message.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { fieldValue, isTransportField, isValidField } from '../../base/lib/http/head.ts';
+import { type HttpHeaders, type HttpRequest, hostnameOf, pathOf } from '../../base/lib/http/message.ts';
 import type { HeaderChanges, PathMatch, PathRewrite, Redirect } from './model.ts';
 import { replaceRegex } from './regex.ts';
 import { withoutTrailingSlash } from './route-table.ts';

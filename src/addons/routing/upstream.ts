@@ -1,11 +1,11 @@
 // A cluster at run time: its load balancer, limits and connection pool. These outlive configuration changes.
 
-import type { Cancel, Clock } from '../../env/clock.ts';
-import { type Random, randomInt } from '../../env/random.ts';
-import { onResponseEnd } from '../../lib/http/body.ts';
-import { type ClientRequest, ConnectError, formatAddress, HttpClient } from '../../lib/http/client.ts';
-import type { HttpResponse } from '../../lib/http/message.ts';
-import type { Duplex, SocketAddress } from '../../lib/socket.ts';
+import type { Cancel, Clock } from '../../base/env/clock.ts';
+import { type Random, randomInt } from '../../base/env/random.ts';
+import { onResponseEnd } from '../../base/lib/http/body.ts';
+import { type ClientRequest, ConnectError, formatAddress, HttpClient } from '../../base/lib/http/client.ts';
+import type { HttpResponse } from '../../base/lib/http/message.ts';
+import type { Duplex, SocketAddress } from '../../base/lib/socket.ts';
 import { CircuitBreaker } from './circuit-breaker.ts';
 import { pickByHash } from './consistent-hash.ts';
 import { Counters } from './counters.ts';

@@ -1,11 +1,11 @@
 // A stand-in for Knative's autoscale-go. The query sets the load of each request: `sleep` (ms), `prime` (finds the
 // largest prime below it) and `bloat` (MiB).
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { sleep } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { HttpError, queryOf, textResponse } from '../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { HttpError, queryOf, textResponse } from '../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../addon.ts';
 import { ResourceUsage } from './resource-usage.ts';
 

@@ -1,15 +1,15 @@
 // A subset of curl for `kubectl exec` on hollow nodes, which cannot run the real one.
 
-import { Flags, flagList } from '../../command/flags.ts';
-import type { FlagError } from '../../command/scan.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { discard, forEachChunk, isStream, observeStream } from '../../lib/http/body.ts';
-import { ConnectError, ProtocolError, ResetError } from '../../lib/http/client.ts';
-import { HttpHeaders } from '../../lib/http/message.ts';
+import { Flags, flagList } from '../../base/command/flags.ts';
+import type { FlagError } from '../../base/command/scan.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { discard, forEachChunk, isStream, observeStream } from '../../base/lib/http/body.ts';
+import { ConnectError, ProtocolError, ResetError } from '../../base/lib/http/client.ts';
+import { HttpHeaders } from '../../base/lib/http/message.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../addon.ts';
 import { parseHttpUrl, UrlClient } from './shared/client.ts';
 import { exitAfter, print } from './shared/command.ts';

@@ -1,11 +1,18 @@
 // A stand-in for Gateway API's echo-basic: it describes each request, and the pod that received it, in JSON.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { sleep } from '../../env/clock.ts';
-import { parseDuration } from '../../lib/go-duration.ts';
-import { forEachChunk, isStream } from '../../lib/http/body.ts';
-import { HttpHeaders, type HttpResponse, jsonResponse, pathOf, queryOf, textResponse } from '../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../lib/http/server.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { parseDuration } from '../../base/lib/go-duration.ts';
+import { forEachChunk, isStream } from '../../base/lib/http/body.ts';
+import {
+  HttpHeaders,
+  type HttpResponse,
+  jsonResponse,
+  pathOf,
+  queryOf,
+  textResponse,
+} from '../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../addon.ts';
 import { asGoHeaders } from './shared/headers.ts';
 

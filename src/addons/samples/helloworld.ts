@@ -1,8 +1,8 @@
 // A stand-in for Knative's helloworld-go: it greets $TARGET on $PORT.
 
-import { rfc3339 } from '../../env/clock.ts';
-import { textResponse } from '../../lib/http/message.ts';
-import { serveHttp } from '../../lib/http/server.ts';
+import { rfc3339 } from '../../base/env/clock.ts';
+import { textResponse } from '../../base/lib/http/message.ts';
+import { serveHttp } from '../../base/lib/http/server.ts';
 import type { Program } from '../addon.ts';
 
 export const runHelloWorld: Program = async (env, host) => {

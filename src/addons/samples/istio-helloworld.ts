@@ -1,7 +1,7 @@
 // A stand-in for Istio's helloworld: /hello names its version and pod.
 
-import { pathOf, textResponse } from '../../lib/http/message.ts';
-import { serveHttp } from '../../lib/http/server.ts';
+import { pathOf, textResponse } from '../../base/lib/http/message.ts';
+import { serveHttp } from '../../base/lib/http/server.ts';
 import type { Program } from '../addon.ts';
 
 const port = 5000;

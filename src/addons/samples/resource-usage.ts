@@ -1,8 +1,8 @@
 // Uses a container's CPU time and memory on behalf of its requests.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { type Cancel, sleep } from '../../env/clock.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
+import { type Cancel, sleep } from '../../base/env/clock.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 
 /** Shorter computations are batched, because each `consume` call costs several milliseconds itself. */
 const minCpuMilliseconds = 20;

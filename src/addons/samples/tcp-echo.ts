@@ -1,6 +1,6 @@
 // A stand-in for Istio's tcp-echo-server: it returns each line with a prefix. Arguments: PORT[,PORT...] PREFIX.
 
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
 import type { Program } from '../addon.ts';
 
 const maxLineLength = 2 ** 20;

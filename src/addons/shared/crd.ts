@@ -1,7 +1,7 @@
 // Builds CustomResourceDefinitions from a compact notation for structural schemas.
 
-import type { JSONSchemaProps } from '../../api/generated/types.ts';
-import { customResourceDefinitions, groupResource, type Resource } from '../../client/resources.ts';
+import type { JSONSchemaProps } from '../../kubernetes/api/generated/types.ts';
+import { customResourceDefinitions, groupResource, type Resource } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { manifest } from './manifests.ts';
 

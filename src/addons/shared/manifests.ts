@@ -1,6 +1,6 @@
 // Builders for the objects that most add-ons install: a ServiceAccount with its permissions, a Deployment, a Service.
 
-import type { Container, ObjectMeta, PodSpec, PolicyRule, ServiceSpec } from '../../api/generated/types.ts';
+import type { Container, ObjectMeta, PodSpec, PolicyRule, ServiceSpec } from '../../kubernetes/api/generated/types.ts';
 import {
   apiVersionOf,
   clusterRoleBindings,
@@ -12,7 +12,7 @@ import {
   type Resource,
   serviceAccounts,
   services,
-} from '../../client/resources.ts';
+} from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 
 /** As in upstream's manifests. An upgrade replaces `emulatedNodeSelector` with it, and keeps the user's other labels. */

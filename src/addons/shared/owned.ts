@@ -1,7 +1,7 @@
 // The writes of a typical reconcile: create or update an owned object, and update a status. Each passes the
 // `reconcile` gate first, and does nothing if the object is up to date.
 
-import { containsFields, hashOf, semanticEqual } from '../../client/equality.ts';
+import { containsFields, hashOf, semanticEqual } from '../../kubernetes/client/equality.ts';
 import {
   type Draft,
   isAlreadyExists,
@@ -12,7 +12,7 @@ import {
   type RestClient,
   referenceTo,
   type SharedInformer,
-} from '../../client/index.ts';
+} from '../../kubernetes/client/index.ts';
 
 /** Detects fields that are no longer desired, which a comparison cannot tell from the server's defaults. */
 const hashAnnotation = 'drydock.dev/desired-hash';

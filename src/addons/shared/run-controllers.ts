@@ -1,7 +1,12 @@
 // Runs controllers in a pod, as controller-runtime's Manager does: an API client with the pod's token, shared
 // informers, leader election, a health port and log lines.
 
-import type { Controller, Reconcile } from '../../client/controller/controller.ts';
+import { rfc3339 } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import type { Trace } from '../../base/env/trace.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import type { Controller, Reconcile } from '../../kubernetes/client/controller/controller.ts';
 import {
   causeOf,
   type EventRecorder,
@@ -18,13 +23,8 @@ import {
   runLeaderElection,
   type SharedInformer,
   WorkQueue,
-} from '../../client/index.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { rfc3339 } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import type { Trace } from '../../env/trace.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
+} from '../../kubernetes/client/index.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import { podClient } from '../pod-client.ts';
 import { healthPort } from './manifests.ts';
 

@@ -1,9 +1,9 @@
 // Warnings about custom resources and fields that an add-on does not act on. They come from a
 // ValidatingAdmissionPolicy, so they do not depend on whose CRDs are installed or on a running pod.
 
-import type { Validation } from '../../api/generated/types.ts';
-import { notActedOn, plainWarningsAnnotation } from '../../api/support/warnings.ts';
-import { validatingAdmissionPolicies } from '../../client/resources.ts';
+import type { Validation } from '../../kubernetes/api/generated/types.ts';
+import { notActedOn, plainWarningsAnnotation } from '../../kubernetes/api/support/warnings.ts';
+import { validatingAdmissionPolicies } from '../../kubernetes/client/resources.ts';
 import type { Manifest } from '../addon.ts';
 import { manifest } from './manifests.ts';
 

@@ -1,15 +1,15 @@
 // Admission webhooks of add-ons: the server, and the manifests that register it. They use plain HTTP.
 
-import type { MutatingWebhook, ServicePort, UserInfo } from '../../api/generated/types.ts';
-import { semanticEqual } from '../../client/equality.ts';
-import type { KubernetesObject } from '../../client/resources.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { readJson } from '../../lib/http/body.ts';
-import { jsonResponse, pathOf, textResponse } from '../../lib/http/message.ts';
-import { serveHttp } from '../../lib/http/server.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { readJson } from '../../base/lib/http/body.ts';
+import { jsonResponse, pathOf, textResponse } from '../../base/lib/http/message.ts';
+import { serveHttp } from '../../base/lib/http/server.ts';
+import type { MutatingWebhook, ServicePort, UserInfo } from '../../kubernetes/api/generated/types.ts';
+import { semanticEqual } from '../../kubernetes/client/equality.ts';
+import type { KubernetesObject } from '../../kubernetes/client/resources.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
 import type { Manifest } from '../addon.ts';
 
 export interface AdmissionRequest<T = KubernetesObject> {

@@ -1,10 +1,10 @@
 // The clusters of a check. They live in memory, and can read only the site's files.
 
-import type { Pod } from '../../api/generated/types.ts';
+import { sleep } from '../../base/env/clock.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../../cluster/config/config.ts';
 import { onReadyCluster } from '../../cluster/in-process/ready-cluster.ts';
-import { sleep } from '../../env/clock.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { isReady, lookAt } from '../../lessons/check.ts';
 import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
 import { siteFetch } from '../course/site-files.ts';

@@ -1,9 +1,9 @@
 // Lets lessons and exam tasks be inspected alike.
 
+import { attempt } from '../../base/lib/errors.ts';
 import { variationsOf } from '../../lessons/exams/task.ts';
 import { type Action, parseActions } from '../../lessons/format/actions.ts';
 import type { Lesson, LessonFile } from '../../lessons/format/format.ts';
-import { attempt } from '../../lib/errors.ts';
 import type { Own } from './job.ts';
 
 export interface Contents {

@@ -1,13 +1,13 @@
 // Applies a course's manifests to a new cluster, as each of its sandboxes does.
 
 import { join } from 'node:path';
+import { sleep } from '../../base/env/clock.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { onReadyCluster } from '../../cluster/in-process/ready-cluster.ts';
-import { sleep } from '../../env/clock.ts';
 import { createCourseObjects, type ObjectHost, type ObjectOutcome } from '../../lessons/courses/objects.ts';
 import { objectName } from '../../lessons/courses/published.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
 import { commandsFor, terminalFor } from '../../lessons/verify/commands.ts';
-import { pluralize } from '../../lib/pluralize.ts';
 import type { ValidCourse } from '../course/site.ts';
 import type { Session } from './clusters.ts';
 import type { Report } from './report.ts';

@@ -1,9 +1,9 @@
 // Decides whether hollow nodes give the verdict that students get on Linux nodes. When in doubt, they do not.
 // Each reason completes "because ...".
 
-import type { Container, Pod } from '../../api/generated/types.ts';
+import type { Container, Pod } from '../../kubernetes/api/generated/types.ts';
+import type { ImageOrigin } from '../course/image-names.ts';
 import { actionsIn, contentsOf } from './contents.ts';
-import type { ImageOrigin } from './image-names.ts';
 import type { Own } from './job.ts';
 
 /** A `linux` action, a kubectl command that needs real containers, or a program that needs a Linux node. */

@@ -1,7 +1,7 @@
 // Prints the findings and verdicts of `drydock check` as they come, and counts them.
 
 import { join } from 'node:path';
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { printable } from '../course/problems.ts';
 import { type Finding, type Nodes, type Own, type Result, solutionFile } from './job.ts';
 

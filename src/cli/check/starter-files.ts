@@ -1,17 +1,17 @@
 // Finds the broken links and unknown images in a course's starter files.
 
 import { posix } from 'node:path';
-import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
-import { goYamlOptions } from '../../api/serializer/yaml-text.ts';
+import { decodeText, isBinary } from '../../base/lib/encoding/unicode.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { parseYamlValue } from '../../kubernetes/api/serializer/yaml-parser.ts';
+import { goYamlOptions } from '../../kubernetes/api/serializer/yaml-text.ts';
 import { imageMapOf } from '../../lessons/courses/images.ts';
 import { builtImages, missingImages } from '../../lessons/format/image-names.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { referencesOf } from '../../lessons/format/references.ts';
 import { linkedFile } from '../../lessons/render/handout-links.ts';
-import { decodeText, isBinary } from '../../lib/encoding/unicode.ts';
-import { attempt } from '../../lib/errors.ts';
+import { type ImageOrigin, missingImageProblem } from '../course/image-names.ts';
 import type { ValidCourse } from '../course/site.ts';
-import { type ImageOrigin, missingImageProblem } from './image-names.ts';
 
 type Texts = ReadonlyMap<string, string>;
 type Service = { image?: unknown; build?: unknown } | null;

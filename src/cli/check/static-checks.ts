@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../base/lib/errors.ts';
 import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
@@ -18,15 +19,14 @@ import { editorLink, yamlErrors } from '../../lessons/format/warnings.ts';
 import { stepLinks } from '../../lessons/render/step-links.ts';
 import { filesOf } from '../../lessons/runner/play.ts';
 import { planScenarios } from '../../lessons/verify/scenarios.ts';
-import { attempt } from '../../lib/errors.ts';
-import { parseManifests } from '../../manifests/parse.ts';
+import { parseManifests } from '../../tools/manifests/parse.ts';
+import { loadImageOrigin, missingImageProblem } from '../course/image-names.ts';
 import { readLessonIndex } from '../course/lesson-index.ts';
 import { manifestDiagnostics } from '../course/manifest-diagnostics.ts';
 import type { Problems } from '../course/problems.ts';
 import { checkClusterSettings } from '../course/site.ts';
 import { conditionErrors, sharedObjects } from './conditions.ts';
 import { actionsIn, type Contents, contentsOf, scriptsIn } from './contents.ts';
-import { loadImageOrigin, missingImageProblem } from './image-names.ts';
 import { type Own, solutionFile } from './job.ts';
 import { starterFileWarnings } from './starter-files.ts';
 import type { Target } from './target.ts';

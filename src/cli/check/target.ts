@@ -2,9 +2,9 @@
 
 import { realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { attempt } from '../../base/lib/errors.ts';
 import { lessonsOf } from '../../lessons/courses/format.ts';
 import { ownId } from '../../lessons/courses/own-id.ts';
-import { attempt } from '../../lib/errors.ts';
 import { findInside, normalizePath } from '../course/folder.ts';
 import { readOwnFolder } from '../course/own-lesson.ts';
 import { Problems } from '../course/problems.ts';

@@ -1,8 +1,8 @@
 // Runs one lesson or exam task in a worker thread, which can be ended even if a script never yields.
 
 import { Worker } from 'node:worker_threads';
-import { realClock } from '../../env/scaled-clock.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Job, Message, Position, Result } from './job.ts';
 
 /** `timeout` is in seconds, and starts again with each action. */

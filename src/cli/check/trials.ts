@@ -1,7 +1,7 @@
 // Plans the runs that verify a lesson or an exam task, with the verifiers of the bundled ones.
 
+import { sleep } from '../../base/env/clock.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
-import { sleep } from '../../env/clock.ts';
 import { checksOf } from '../../lessons/checks/evaluate.ts';
 import { imageMapOf } from '../../lessons/courses/images.ts';
 import { createCourseObjects } from '../../lessons/courses/objects.ts';

@@ -1,14 +1,14 @@
 // The worker thread of `drydock check`.
 
 import { parentPort } from 'node:worker_threads';
-import { every } from '../../env/clock.ts';
-import { dilateThisThread } from '../../env/dilation/single-thread.ts';
-import { VirtualTimeoutError } from '../../env/simulated/simulation.ts';
+import { every } from '../../base/env/clock.ts';
+import { dilateThisThread } from '../../base/env/dilation/single-thread.ts';
+import { VirtualTimeoutError } from '../../base/env/simulated/simulation.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { LessonError, ScriptError } from '../../lessons/format/lesson-error.ts';
 import { KubectlFailure } from '../../lessons/runner/lifecycle.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { loadImageOrigin } from '../course/image-names.ts';
 import { describeUnreadyPods, listPods, onCluster, type Session } from './clusters.ts';
-import { loadImageOrigin } from './image-names.ts';
 import type { Finding, Job, Message, Own, Position } from './job.ts';
 import { linuxNeedOfPod } from './linux-needs.ts';
 import { planTrials, type Trial } from './trials.ts';

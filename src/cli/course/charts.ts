@@ -1,18 +1,18 @@
 // Packages a course's charts as a Helm repository. The result depends only on their contents.
 
 import { readFileSync, statSync } from 'node:fs';
-import { pack } from '../../helm/chart/archive.ts';
-import { type Chart, loadArchive, loadPath } from '../../helm/chart/load.ts';
-import { chartId } from '../../helm/chart/metadata.ts';
-import { requireDependencies, requireUnicodeYaml } from '../../helm/commands/inputs.ts';
-import type { HelmIo } from '../../helm/context.ts';
-import { digestOf, type IndexEntry } from '../../helm/repository.ts';
-import { matchingVersions } from '../../helm/semver.ts';
-import { asJson } from '../../kubectl/object.ts';
+import { decodeUnicode } from '../../base/lib/encoding/unicode.ts';
+import { toYaml } from '../../base/lib/encoding/yaml.ts';
+import { wrapError } from '../../base/lib/errors.ts';
 import type { Course } from '../../lessons/courses/format.ts';
-import { decodeUnicode } from '../../lib/encoding/unicode.ts';
-import { toYaml } from '../../lib/encoding/yaml.ts';
-import { wrapError } from '../../lib/errors.ts';
+import { pack } from '../../tools/helm/chart/archive.ts';
+import { type Chart, loadArchive, loadPath } from '../../tools/helm/chart/load.ts';
+import { chartId } from '../../tools/helm/chart/metadata.ts';
+import { requireDependencies, requireUnicodeYaml } from '../../tools/helm/commands/inputs.ts';
+import type { HelmIo } from '../../tools/helm/context.ts';
+import { digestOf, type IndexEntry } from '../../tools/helm/repository.ts';
+import { matchingVersions } from '../../tools/helm/semver.ts';
+import { asJson } from '../../tools/kubectl/object.ts';
 import { isUnpublished, listFiles, resolveInside } from './folder.ts';
 import type { Problems } from './problems.ts';
 import type { CourseFolder } from './read.ts';

@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { releaseOnly, skipIf } from '../../lib/testing/skip.ts';
-import { noImage } from '../../machine/testing/image.ts';
+import { releaseOnly, skipIf } from '../../base/lib/testing/skip.ts';
+import { noImage } from '../../nodes/machine/testing/image.ts';
 import { startRegistry, tarball, wheel } from '../../package-managers/testing/registry.ts';
 import { imageWorkspace } from './testing/images.ts';
 import { writeFiles } from './testing/workspace.ts';

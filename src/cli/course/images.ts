@@ -1,9 +1,9 @@
 // Adds a course's images and packages to the site's image index. Each is built once and then read from a cache.
 
-import type { OutboundRouteOptions } from '../../bridge/outbound/route.ts';
-import { packEntries } from '../../image-store/file-tree.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { packEntries } from '../../nodes/image-store/file-tree.ts';
+import type { OutboundRouteOptions } from '../bridge/outbound/route.ts';
 import { buildImage } from './images/builder.ts';
 import { cachedImage } from './images/cache.ts';
 import { packageImages } from './images/packages.ts';

@@ -1,21 +1,21 @@
 // An in-process cluster whose nodes are v86 machines, as in the page but without a browser. It runs in real time.
 
+import { sleep } from '../../base/env/clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { wallNow } from '../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { makePki } from '../../cluster/config/pki.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { linuxMachine } from '../../cluster/processes/linux-node.ts';
 import { nodeProcess } from '../../cluster/processes/node.ts';
-import { sleep } from '../../env/clock.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { wallNow } from '../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
 import { waitForNodes } from '../../lessons/runner/lifecycle.ts';
 import { type Terminal, terminalFor } from '../../lessons/verify/commands.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { fileServer } from '../../machine/file-server/address.ts';
-import { startFileServer } from '../../machine/file-server/server.ts';
+import { outboundFetchVia } from '../../nodes/image-store/outbound-fetch.ts';
+import { fileServer } from '../../nodes/machine/file-server/address.ts';
+import { startFileServer } from '../../nodes/machine/file-server/server.ts';
 import { nodePackages } from '../../package-managers/node-packages.ts';
 
 const pollMs = 250;

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { openSite } from '../../bridge/site/site.ts';
+import { openSite } from '../bridge/site/site.ts';
 import { liveCourse } from './live-site.ts';
 import { courseOfPage } from './page-files.ts';
 import { workspace } from './testing/workspace.ts';

@@ -3,10 +3,10 @@
 
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Overlay } from '../../bridge/site/overlay.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { attempt, messageOf } from '../../lib/errors.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { attempt, messageOf } from '../../base/lib/errors.ts';
+import type { Overlay } from '../bridge/site/overlay.ts';
 import { isClutter } from './folder.ts';
 import { type CourseSiteOptions, courseSite, readValidCourse } from './site.ts';
 import { contentOf } from './site-files.ts';

@@ -1,11 +1,11 @@
 // Checks a manifest against the built-in schemas, without a cluster.
 
-import { meantBy } from '../../kubectl/advice/versions.ts';
-import type { Diagnostic } from '../../manifests/diagnostic.ts';
-import type { ManifestFile } from '../../manifests/manifest.ts';
-import { SchemaCatalog } from '../../manifests/schema/catalog.ts';
-import { schemaDiagnostics } from '../../manifests/schema/diagnostics.ts';
-import { missingTypeFields } from '../../manifests/validation/kinds.ts';
+import { meantBy } from '../../tools/kubectl/advice/versions.ts';
+import type { Diagnostic } from '../../tools/manifests/diagnostic.ts';
+import type { ManifestFile } from '../../tools/manifests/manifest.ts';
+import { SchemaCatalog } from '../../tools/manifests/schema/catalog.ts';
+import { schemaDiagnostics } from '../../tools/manifests/schema/diagnostics.ts';
+import { missingTypeFields } from '../../tools/manifests/validation/kinds.ts';
 
 /** Without a server, the catalog uses the built-in schemas. */
 const catalog = new SchemaCatalog(

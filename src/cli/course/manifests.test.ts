@@ -1,7 +1,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { manyDocuments } from '../../api/serializer/testing/alias-bombs.ts';
+import { manyDocuments } from '../../kubernetes/api/serializer/testing/alias-bombs.ts';
 import { exportTo } from '../export.ts';
 import { courseOfPage } from './page-files.ts';
 import { readCourse } from './read.ts';

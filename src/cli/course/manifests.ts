@@ -1,19 +1,19 @@
 // Reads the files that `manifests` names in course.yaml. They are applied as they are, so every mistake is an error.
 
 import { statSync } from 'node:fs';
-import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
-import { goYamlOptions, jsonOfDocument } from '../../api/serializer/yaml-text.ts';
-import { inCreationOrder } from '../../kubectl/export/objects.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
+import { exceededLimit, parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
+import { goYamlOptions, jsonOfDocument } from '../../kubernetes/api/serializer/yaml-text.ts';
 import { type CourseObject, objectId, objectName } from '../../lessons/courses/published.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { lineAt } from '../../lib/line-at.ts';
-import { isManifestName, sizeProblem, splitDocuments } from '../../manifests/limits.ts';
-import type { ManifestFile } from '../../manifests/manifest.ts';
-import { parseManifests } from '../../manifests/parse.ts';
-import { isToolConfig } from '../../manifests/validation/kinds.ts';
+import { inCreationOrder } from '../../tools/kubectl/export/objects.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
+import { isManifestName, sizeProblem, splitDocuments } from '../../tools/manifests/limits.ts';
+import type { ManifestFile } from '../../tools/manifests/manifest.ts';
+import { parseManifests } from '../../tools/manifests/parse.ts';
+import { isToolConfig } from '../../tools/manifests/validation/kinds.ts';
 import { listFiles, resolveInside } from './folder.ts';
 import type { Problems } from './problems.ts';
 

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { reportUrlMeta } from '../../base/lib/report-url.ts';
 import type { Course } from '../../lessons/courses/format.ts';
-import { reportUrlMeta } from '../../lib/report-url.ts';
 import { contentHash, contentOf, type SiteFiles } from './site-files.ts';
 
 const courseMeta = /<meta name="drydock-course" content="(?<path>course\/\w+\.json)" data-id="(?<id>[\w-]+)"/;

@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeCodePage } from '../../base/lib/encoding/code-pages.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
+import { decodeUnicode, isBinary } from '../../base/lib/encoding/unicode.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
-import { decodeCodePage } from '../../lib/encoding/code-pages.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
-import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { isClutter, isUnpublished } from './folder.ts';
 
 const controlExceptNewline = /(?!\n)\p{Cc}/gu;

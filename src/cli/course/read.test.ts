@@ -1,7 +1,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { needsPosix } from '../../lib/testing/posix.ts';
+import { needsPosix } from '../../base/lib/testing/posix.ts';
 import { initCourse } from '../init.ts';
 import { exampleCourse } from './example.ts';
 import { readCourse } from './read.ts';

@@ -2,13 +2,13 @@
 
 import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { plainLines } from '../../base/lib/encoding/text.ts';
+import { decodeUnicode, isBinary } from '../../base/lib/encoding/unicode.ts';
 import { type Course, type CourseEntry, lessonsOf, parseCourse } from '../../lessons/courses/format.ts';
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { checkReferences } from '../../lessons/courses/references.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
-import { decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
-import type { ManifestFile } from '../../manifests/manifest.ts';
-import { builtSite } from '../built-site.ts';
+import type { ManifestFile } from '../../tools/manifests/manifest.ts';
+import { builtSite } from '../bridge/site/built-site.ts';
 import { findInside, listFiles, resolveInside } from './folder.ts';
 import { readLessonIndex } from './lesson-index.ts';
 import { objectsOf, readManifests } from './manifests.ts';

@@ -1,9 +1,9 @@
 // Turns a course folder into the files of a site, for serving and exporting alike.
 
 import { dirname } from 'node:path';
-import type { OutboundRouteOptions } from '../../bridge/outbound/route.ts';
 import type { Course } from '../../lessons/courses/format.ts';
 import { publishCourse } from '../../lessons/courses/published.ts';
+import type { OutboundRouteOptions } from '../bridge/outbound/route.ts';
 import { courseCharts } from './charts.ts';
 import { courseImages } from './images.ts';
 import { checkSchemas } from './manifests.ts';

@@ -7,7 +7,7 @@ import type { ValidCourse } from './site.ts';
 
 export async function unavailableImages({ course, manifests }: ValidCourse, site: string): Promise<LessonWarning[]> {
   if (course.imageMap.length + manifests.length === 0) return [];
-  const { loadImageOrigin, missingImageProblem } = await import('../check/image-names.ts');
+  const { loadImageOrigin, missingImageProblem } = await import('./image-names.ts');
   const originOf = await loadImageOrigin(site, course);
   const inMap = course.imageMap
     .filter(({ replacement }) => !originOf(replacement))

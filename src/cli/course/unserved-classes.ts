@@ -1,7 +1,7 @@
 // Finds the classes in a course's manifests that nothing in the cluster serves, as when they were copied from a cloud.
 
-import { diskDriver, fileDriver, localPathProvisioner } from '../../client/component-helpers/disk-driver.ts';
-import { noProvisioner } from '../../client/component-helpers/volumes.ts';
+import { diskDriver, fileDriver, localPathProvisioner } from '../../kubernetes/client/component-helpers/disk-driver.ts';
+import { noProvisioner } from '../../kubernetes/client/component-helpers/volumes.ts';
 import type { CourseObject } from '../../lessons/courses/published.ts';
 import { LessonWarning } from '../../lessons/format/lesson-warning.ts';
 import { ingressController } from '../../shell/addons/registry.ts';

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { attempt } from '../../base/lib/errors.ts';
 import { ownIdPrefix } from '../../cluster/browser/site.ts';
 import { isOwnId, ownId } from '../../lessons/courses/own-id.ts';
 import { type CourseObject, objectId, objectName, type PublishedCourse } from '../../lessons/courses/published.ts';
@@ -11,7 +12,6 @@ import { type LessonText, parseLesson, type Question, type Step } from '../../le
 import { LessonError } from '../../lessons/format/lesson-error.ts';
 import { questionsOf } from '../../lessons/format/step-text.ts';
 import { addedTasks, answerKeys, questionKeys, storedIndexes } from '../../lessons/progress/revisions.ts';
-import { attempt } from '../../lib/errors.ts';
 import type { OwnLesson, OwnTask } from './own-lesson.ts';
 import { courseOfPage } from './page-files.ts';
 import { formatProblem } from './problems.ts';

@@ -18,9 +18,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { lockDirectory } from '../../bridge/files/directory-lock.ts';
-import { attempt, withErrorContext, wrapError } from '../../lib/errors.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { attempt, withErrorContext, wrapError } from '../../base/lib/errors.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { lockDirectory } from '../bridge/files/directory-lock.ts';
 import { isClutter, isInside, listFiles } from './folder.ts';
 import { checkSize, contentOf, maxFileBytes, type SiteFile, type SiteFiles, sizeOf } from './site-files.ts';
 

@@ -1,13 +1,13 @@
 // The one way to put a cluster together. The page, `drydock serve`, the library, figures, lesson checks, `whatif`,
 // assignments and tests differ only in the parts that they pass.
 
-import { expectWork, noticeMs, recoveryMs } from '../../env/heartbeat.ts';
-import type { ProcessIntent } from '../../env/intent.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { randomHex } from '../../env/random.ts';
-import type { RaftRequest } from '../../etcd/server/raft-debugger.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
+import { expectWork, noticeMs, recoveryMs } from '../../base/env/heartbeat.ts';
+import type { ProcessIntent } from '../../base/env/intent.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import type { RaftRequest } from '../../kubernetes/etcd/server/raft-debugger.ts';
 import type { Cluster } from '../cluster.ts';
 import {
   type ClusterConfig,

@@ -2,14 +2,14 @@
 
 import { hash } from 'node:crypto';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { sleep } from '../../env/clock.ts';
-import { realClock } from '../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { linesOf } from '../../lib/async/lines.ts';
-import { poll } from '../../lib/testing/poll.ts';
-import { skipIf } from '../../lib/testing/skip.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { linesOf } from '../../base/lib/async/lines.ts';
+import { poll } from '../../base/lib/testing/poll.ts';
+import { skipIf } from '../../base/lib/testing/skip.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { defaultClusterConfig, replicasOfEach } from '../config/config.ts';
 import { startInProcessCluster, startSimulatedCluster } from '../in-process/in-process-cluster.ts';
 import { MemoryStore } from '../in-process/memory-store.ts';

@@ -1,15 +1,15 @@
 // Where a cluster's processes run: in Web Workers (browser/worker-host.ts), in this thread (in-process/node-host.ts) or
 // in a simulation (in-process/simulated-host.ts). A `Program` is what that host can run: a worker's script, or a function.
 
-import type { Clock } from '../../env/clock.ts';
-import type { Json } from '../../env/env.ts';
-import type { Network } from '../../env/network.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { Random } from '../../env/random.ts';
-import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
-import type { Underlay } from '../../network/underlay.ts';
-import type { Conductor } from '../../trace/conductor.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import type { Json } from '../../base/env/env.ts';
+import type { Network } from '../../base/env/network.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import type { Random } from '../../base/env/random.ts';
+import type { Conductor } from '../../base/trace/conductor.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
+import type { RaftRequest, RaftStatus } from '../../kubernetes/etcd/server/raft-debugger.ts';
+import type { Underlay } from '../../nodes/network/underlay.ts';
 import type { ClusterClock } from '../cluster.ts';
 import type { MachineKind, ProcessRole } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { intentOf } from '../../trace/intents.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { intentOf } from '../../base/trace/intents.ts';
 import type { Faults } from '../cluster.ts';
 import { startInProcessCluster, startSimulatedCluster } from '../in-process/in-process-cluster.ts';
 import { nodeHost } from '../in-process/node-host.ts';

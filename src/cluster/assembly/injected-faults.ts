@@ -1,13 +1,13 @@
 // The faults that are injected into a cluster: keeps them, records them in the trace, and has the host apply them.
 
-import { expectWork, recoveryMs } from '../../env/heartbeat.ts';
-import type { ProcessIntent } from '../../env/intent.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { type ProcessFaults, readProcessFaults } from '../../env/process-faults.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { fileServer } from '../../machine/file-server/address.ts';
-import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
-import type { Conductor } from '../../trace/conductor.ts';
+import { expectWork, recoveryMs } from '../../base/env/heartbeat.ts';
+import type { ProcessIntent } from '../../base/env/intent.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { type ProcessFaults, readProcessFaults } from '../../base/env/process-faults.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { Conductor } from '../../base/trace/conductor.ts';
+import { fileServer } from '../../nodes/machine/file-server/address.ts';
+import { type RouterFaults, readRouterFaults } from '../../nodes/network/underlay.ts';
 import type { Faults, ProcessStatus } from '../cluster.ts';
 import { allNodes, nodeOfProcess, nodesInRack, processesOn } from '../config/config.ts';
 import { underlayOf } from '../config/underlay.ts';

@@ -2,11 +2,11 @@
 //
 // Invariant: only the current run of a process changes its status. A killed run's late results are ignored.
 
-import type { ProcessIntent } from '../../env/intent.ts';
-import { loadModule } from '../../env/load-module.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import { messageOf } from '../../lib/errors.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { ProcessIntent } from '../../base/env/intent.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import type { ProcessStatus } from '../cluster.ts';
 import { type ClusterConfig, type ProcessRole, processes, processesOn } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';

@@ -1,9 +1,9 @@
 // Validates the rules that are passed to `faults.setRequests`, and fills in their defaults.
 
-import { resources } from '../../api/resources.ts';
-import { injectedErrors } from '../../apiserver/faults/request-faults.ts';
-import type { RequestRule } from '../../apiserver/faults/rule-policy.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import { injectedErrors } from '../../kubernetes/apiserver/faults/request-faults.ts';
+import type { RequestRule } from '../../kubernetes/apiserver/faults/rule-policy.ts';
 
 const writes = ['create', 'update', 'patch', 'delete', 'deletecollection'];
 const allVerbs = ['get', 'list', 'watch', ...writes];

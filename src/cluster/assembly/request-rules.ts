@@ -1,9 +1,9 @@
 // The rules for faults in clients' requests. The cluster keeps them, so that they apply to every API server, survive its
 // restart, and count their `times` once.
 
-import type { ActiveRule, RequestRule } from '../../apiserver/faults/rule-policy.ts';
-import type { ProcessIntent } from '../../env/intent.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import type { ProcessIntent } from '../../base/env/intent.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { ActiveRule, RequestRule } from '../../kubernetes/apiserver/faults/rule-policy.ts';
 import type { ProcessTable } from './process-table.ts';
 import { readRequestRules } from './read-request-rules.ts';
 

@@ -1,10 +1,10 @@
 // Serves the API requests that the local server forwards to the page, and lists the clients that sent them.
 
-import { certificateHeader } from '../../api/endpoints/client-certificate.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { ResponseLostError } from '../../lib/http/fetch-errors.ts';
-import { HttpServerLink, toFetchArguments } from '../../lib/http/http-link.ts';
-import { SocketLink } from '../../lib/http/socket-link.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { ResponseLostError } from '../../base/lib/http/fetch-errors.ts';
+import { HttpServerLink, toFetchArguments } from '../../base/lib/http/http-link.ts';
+import { SocketLink } from '../../base/lib/http/socket-link.ts';
+import { certificateHeader } from '../../kubernetes/api/endpoints/client-certificate.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Visitors } from '../visitors.ts';
 

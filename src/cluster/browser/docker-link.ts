@@ -1,11 +1,11 @@
-// Connects the page to the process of `drydock up` (the other end is src/bridge/up/endpoint.ts), and tells why it cannot.
+// Connects the page to the process of `drydock up` (the other end is src/cli/bridge/up/endpoint.ts), and tells why it cannot.
 
-import { sleep } from '../../env/clock.ts';
-import { realClock } from '../../env/scaled-clock.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { HttpClientLink } from '../../lib/http/http-link.ts';
-import type { Link } from '../../lib/http/link.ts';
-import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { HttpClientLink } from '../../base/lib/http/http-link.ts';
+import type { Link } from '../../base/lib/http/link.ts';
+import { type Socket, SocketLink } from '../../base/lib/http/socket-link.ts';
 import type { BridgeClient, DockerClusterLink } from '../cluster.ts';
 import type { DockerClusterInfo } from '../config/docker-cluster.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';

@@ -3,7 +3,7 @@
 //
 // Invariant: the sandbox's disks are never written. They may hold the objects of a cluster from release 0.7.
 
-import { realClock } from '../../env/scaled-clock.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
 import type { Cluster, NodePool } from '../cluster.ts';
 import { shareableConfig } from '../config/config.ts';
 import { LinkedCluster, type LinkedClusterOptions } from '../link/linked-cluster.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
+import { realNow, ScaledClock } from '../../base/env/scaled-clock.ts';
 import { FakeCluster } from '../../ui/testing/fake-cluster.ts';
 import { defaultClusterConfig } from '../config/config.ts';
 import { paths } from '../link/protocol.ts';

@@ -1,11 +1,11 @@
 // A read-only view of a cluster that runs in another tab (the other end is share-cluster.ts). It follows whatever tab
 // runs the cluster, and the next one after it.
 
-import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
-import { randomHex } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { connectToTab } from '../../env/worker/broadcast-link.ts';
-import { abortable } from '../../lib/async/abortable.ts';
+import { type Clock, sleep, timeoutSignal } from '../../base/env/clock.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { connectToTab } from '../../base/env/worker/broadcast-link.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
 import type { ClusterConfig } from '../config/config.ts';
 import { LinkedCluster } from '../link/linked-cluster.ts';
 import { channelName, tabPaths } from './share-cluster.ts';

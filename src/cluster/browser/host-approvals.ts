@@ -2,9 +2,14 @@
 //
 // Invariant: decisions stay in this browser and this sandbox. No link, file, backup or copy carries them (setting-kinds.ts).
 
-import { attempt } from '../../lib/errors.ts';
-import { type EgressPolicy, isListed, registryDomains, scenarioDomains } from '../../lib/http/restricted-egress.ts';
-import { pushTo } from '../../lib/maps.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import {
+  type EgressPolicy,
+  isListed,
+  registryDomains,
+  scenarioDomains,
+} from '../../base/lib/http/restricted-egress.ts';
+import { pushTo } from '../../base/lib/maps.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 import { readSetting, writeSetting } from '../storage/sandboxes/settings.ts';
 import { isAgreedScenario } from '../storage/sandboxes/trust.ts';

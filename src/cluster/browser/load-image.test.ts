@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { OciLayout } from '../../image-store/testing/oci-layout.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { OciLayout } from '../../nodes/image-store/testing/oci-layout.ts';
 import { loadImage } from './load-image.ts';
 
 test('a file of 20 GB is refused unread', async () => {

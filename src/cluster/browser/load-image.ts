@@ -1,12 +1,12 @@
 // Imports image archives into browser storage, which nodes check before any registry.
 
-import { emulationName } from '../../api/emulation.ts';
-import { dockerHubPrefix } from '../../cri/image-reference.ts';
-import type { FetchFile } from '../../env/download.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { BlobCache } from '../../image-store/blob-cache.ts';
-import { BundledRegistry } from '../../image-store/bundled-registry.ts';
-import { platformUse, supersededNotice } from '../../image-store/platform.ts';
+import type { FetchFile } from '../../base/env/download.ts';
+import { openIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
+import { emulationName } from '../../kubernetes/api/emulation.ts';
+import { dockerHubPrefix } from '../../kubernetes/cri/image-reference.ts';
+import { BlobCache } from '../../nodes/image-store/blob-cache.ts';
+import { BundledRegistry } from '../../nodes/image-store/bundled-registry.ts';
+import { platformUse, supersededNotice } from '../../nodes/image-store/platform.ts';
 import { imageDiskOf } from '../storage/names.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';
 
@@ -29,7 +29,7 @@ export async function loadImage(
   openDisk = openIndexedDbDisk,
   fetchAsset: FetchFile = (path, init) => fetch(path, init),
 ): Promise<string> {
-  const { loadImageArchive, checkArchiveSize } = await import('../../image-store/image-archive.ts');
+  const { loadImageArchive, checkArchiveSize } = await import('../../nodes/image-store/image-archive.ts');
   checkArchiveSize(file.size);
   const name = file.name
     .replace(archiveExtension, '')

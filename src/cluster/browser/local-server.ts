@@ -1,4 +1,4 @@
-// Authenticates the page to its local server (the other end is src/bridge/site/browser-auth.ts).
+// Authenticates the page to its local server (the other end is src/cli/bridge/site/browser-auth.ts).
 //
 // An invitation in the URL is exchanged for a key, which the browser stores and sends first on each connection.
 

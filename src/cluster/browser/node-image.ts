@@ -1,9 +1,9 @@
-// The page's part in loading the node image. The nodes load it themselves (src/machine/image.ts).
+// The page's part in loading the node image. The nodes load it themselves (src/nodes/machine/image.ts).
 
-import { fetchFrom } from '../../env/download.ts';
-import { reportDownload } from '../../env/download-status.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { downloadManifest, fileOf, type NodeImageManifest } from '../../machine/image.ts';
+import { fetchFrom } from '../../base/env/download.ts';
+import { reportDownload } from '../../base/env/download-status.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { downloadManifest, fileOf, type NodeImageManifest } from '../../nodes/machine/image.ts';
 
 /** Undefined while the site has no node image, or the host fails to send it, which is reported. */
 export async function findNodeImage(base: string): Promise<NodeImageManifest | undefined> {

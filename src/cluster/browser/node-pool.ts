@@ -2,7 +2,7 @@
 //
 // Invariants: nodes are named by position, so only the last can be added or removed; Docker hosts come last.
 
-import { apiPath } from '../../api/paths.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import type { Cluster, NodePool } from '../cluster.ts';
 import {
   type ClusterConfig,

@@ -1,13 +1,13 @@
 // Saves what lessons download on first use: images in the nodes' layer cache, and the interpreter for programs in the
 // service worker's cache. What is saved is always read from those caches, which the browser may empty at any time.
 
-import { FullDiskError } from '../../env/disk.ts';
-import { download, downloadCurrentJson, fetchFrom } from '../../env/download.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { BlobCache } from '../../image-store/blob-cache.ts';
-import { BundledRegistry, type Descriptor } from '../../image-store/bundled-registry.ts';
-import { blobsOfImages } from '../../image-store/image-blobs.ts';
-import { downloadManifest } from '../../machine/image.ts';
+import { FullDiskError } from '../../base/env/disk.ts';
+import { download, downloadCurrentJson, fetchFrom } from '../../base/env/download.ts';
+import { openIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
+import { BlobCache } from '../../nodes/image-store/blob-cache.ts';
+import { BundledRegistry, type Descriptor } from '../../nodes/image-store/bundled-registry.ts';
+import { blobsOfImages } from '../../nodes/image-store/image-blobs.ts';
+import { downloadManifest } from '../../nodes/machine/image.ts';
 import type { TransferOptions } from '../cluster.ts';
 import { layerDisk } from '../storage/names.ts';
 import { sitePrefix } from './site.ts';

@@ -1,8 +1,8 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { watchDownloads } from '../../env/download-status.ts';
+import { watchDownloads } from '../../base/env/download-status.ts';
 import type { Cluster } from '../cluster.ts';
 
-vi.mock('../../machine/snapshot/deferred-pages.ts', () => ({ backgroundDelayMs: 0 }));
+vi.mock('../../nodes/machine/snapshot/deferred-pages.ts', () => ({ backgroundDelayMs: 0 }));
 afterEach(() => {
   vi.unstubAllGlobals();
   vi.resetModules();

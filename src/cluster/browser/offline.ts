@@ -1,12 +1,12 @@
 // Caches the site for offline use: the page's files in workers/service-worker.ts, the node image here, and the
 // lessons' images in offline-content.ts.
 
-import { download, downloadCurrentJson, fetchFrom } from '../../env/download.ts';
-import { reportDownload } from '../../env/download-status.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { messageOf, wrapError } from '../../lib/errors.ts';
-import { downloadImageFile, downloadManifest, fileOf } from '../../machine/image.ts';
-import { backgroundDelayMs } from '../../machine/snapshot/deferred-pages.ts';
+import { download, downloadCurrentJson, fetchFrom } from '../../base/env/download.ts';
+import { reportDownload } from '../../base/env/download-status.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { messageOf, wrapError } from '../../base/lib/errors.ts';
+import { downloadImageFile, downloadManifest, fileOf } from '../../nodes/machine/image.ts';
+import { backgroundDelayMs } from '../../nodes/machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
 import { ownSiteKey } from './site.ts';
 

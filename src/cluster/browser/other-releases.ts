@@ -5,8 +5,8 @@
 // name has a hash of the whole build. In every release, it holds or awaits the lock of the sandbox that it shows.
 // Figures and the manual take no lock.
 
-import { timeoutSignal } from '../../env/clock.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
 import { lockNameOf } from './page-lock.ts';
 
 /** Real ms until the locks are read again: one that another tab gave up may have passed to a tab of this release. */

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { HttpServerLink } from '../../lib/http/http-link.ts';
-import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { HttpServerLink } from '../../base/lib/http/http-link.ts';
+import { type Socket, SocketLink } from '../../base/lib/http/socket-link.ts';
 import type { Cluster } from '../cluster.ts';
 import { contextMoved } from '../config/bridge-protocol.ts';
 import { defaultClusterConfig, withDockerHosts } from '../config/config.ts';

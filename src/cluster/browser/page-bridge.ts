@@ -1,10 +1,10 @@
-// The page's end of the kubectl bridge (the other end is src/bridge/site/).
+// The page's end of the kubectl bridge (the other end is src/cli/bridge/site/).
 //
 // Invariants: it connects only with a key (local-server.ts); a rejected key is deleted; the API server authenticates
 // every incoming request; it takes the kubectl context from another sandbox only when the user asks for that.
 
-import { apiPath } from '../../api/paths.ts';
-import { type Clock, every, sleep } from '../../env/clock.ts';
+import { type Clock, every, sleep } from '../../base/env/clock.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import type { BridgeClient, Cluster, ClusterBridge } from '../cluster.ts';
 import { type BridgeWelcome, type ContextClaim, contextMoved, revoked } from '../config/bridge-protocol.ts';
 import { type NodeConfig, type WorkerNode, workerNodes } from '../config/config.ts';

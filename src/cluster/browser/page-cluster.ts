@@ -3,11 +3,11 @@
 //
 // Invariant: exactly one tab runs the cluster; another takes over without a reload when it closes or hands over.
 
-import { randomInt, randomUuid } from '../../env/random.ts';
-import { ScaledClock, wallNow } from '../../env/scaled-clock.ts';
-import type { DetailedEstimate } from '../../env/storage-estimate.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
+import { randomInt, randomUuid } from '../../base/env/random.ts';
+import { ScaledClock, wallNow } from '../../base/env/scaled-clock.ts';
+import type { DetailedEstimate } from '../../base/env/storage-estimate.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import type { EgressPolicy } from '../../base/lib/http/restricted-egress.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
 import { type ClusterPki, makePki } from '../config/pki.ts';
@@ -235,7 +235,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
 async function repairUsage(): Promise<void> {
   const { usageDetails }: DetailedEstimate = await navigator.storage.estimate();
   if ((usageDetails?.fileSystem ?? 0) < implausibleFileBytes) return;
-  await (await import('../../env/worker/opfs-repair.ts')).repairOpfsUsage();
+  await (await import('../../base/env/worker/opfs-repair.ts')).repairOpfsUsage();
 }
 
 /** Marks the sandbox's seed as used. Returns it only at the sandbox's first start. */

@@ -1,14 +1,14 @@
-// A remote cluster, accessed through the local server (the other end is src/bridge/remote-cluster/).
+// A remote cluster, accessed through the local server (the other end is src/cli/bridge/remote-cluster/).
 //
 // Invariants: the browser never has the credentials; clock control, gates, faults and the trace are not imitated; while
 // the server is down, requests fail immediately and the page reconnects when it returns.
 
-import { type Clock, sleep } from '../../env/clock.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { HttpClientLink } from '../../lib/http/http-link.ts';
-import { SocketLink } from '../../lib/http/socket-link.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { HttpClientLink } from '../../base/lib/http/http-link.ts';
+import { SocketLink } from '../../base/lib/http/socket-link.ts';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
 import type { Cluster, ClusterClock, Faults, RemoteClusterInfo, TerminalSession } from '../cluster.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../config/config.ts';
 import { storedKey } from '../storage/site/server-keys.ts';

@@ -1,7 +1,7 @@
 // This browser's keys to the local server, and what the current sandbox may do with them.
 
-import { randomHex } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
 import type { LocalServer } from '../config/plan.ts';
 import { dockerClusterOf } from '../sandbox/kinds.ts';
 import { currentSandbox } from '../storage/sandboxes/list.ts';

@@ -1,9 +1,9 @@
 // Shares a cluster with other tabs. The tab that holds the Web Lock runs it, and the others follow it read-only
 // (follower-cluster.ts).
 
-import { listenForTabs } from '../../env/worker/broadcast-link.ts';
-import type { Handler } from '../../lib/http/handler.ts';
-import { HttpServerLink, textResponse } from '../../lib/http/http-link.ts';
+import { listenForTabs } from '../../base/env/worker/broadcast-link.ts';
+import type { Handler } from '../../base/lib/http/handler.ts';
+import { HttpServerLink, textResponse } from '../../base/lib/http/http-link.ts';
 import type { Cluster } from '../cluster.ts';
 
 export const channelName = (cluster: string) => `drydock/${cluster}`;

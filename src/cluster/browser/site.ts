@@ -1,7 +1,7 @@
 // The course that this site publishes, as named in its index.html, and whose stored data this tab uses.
 // A course's key is its path and ID, such as "/cloud/autumn". All plain sites at an origin have the key ''.
 
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
 
 const meta = globalThis.document?.querySelector?.<HTMLMetaElement>('meta[name="drydock-course"]');
 const path = attempt(() => new URL('./', document.baseURI).pathname);

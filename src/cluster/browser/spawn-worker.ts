@@ -1,8 +1,8 @@
 // Creates the Web Workers of a cluster. Each URL is written out, so that the bundler finds the worker's entry point.
 
-import { reloadAdvice } from '../../env/load-module.ts';
-import { retainWorker } from '../../env/worker/retain-worker.ts';
-import { fileServer } from '../../machine/file-server/address.ts';
+import { reloadAdvice } from '../../base/env/load-module.ts';
+import { retainWorker } from '../../base/env/worker/retain-worker.ts';
+import { fileServer } from '../../nodes/machine/file-server/address.ts';
 import type { ProcessRole } from '../config/config.ts';
 import type { ProgramWorker } from '../user-code/user-programs.ts';
 

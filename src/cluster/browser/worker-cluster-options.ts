@@ -1,6 +1,6 @@
 // The options with which the page starts a cluster.
 
-import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
+import type { EgressPolicy } from '../../base/lib/http/restricted-egress.ts';
 import type { ClusterPki } from '../config/pki.ts';
 import type { LocalServer } from '../config/plan.ts';
 

@@ -1,8 +1,8 @@
 // The page's cluster: an assembly of Web Workers, with what only the page has.
 
-import { randomHex } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { damagedPrefix, deleteIndexedDbDisks } from '../../env/worker/indexeddb-disk.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { damagedPrefix, deleteIndexedDbDisks } from '../../base/env/worker/indexeddb-disk.ts';
 import { type AssembledCluster, assembleCluster } from '../assembly/assemble.ts';
 import { canServe } from '../availability.ts';
 import type { Cluster } from '../cluster.ts';

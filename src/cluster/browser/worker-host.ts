@@ -2,17 +2,17 @@
 // so killing it takes down the whole node.
 
 import * as Comlink from 'comlink';
-import { sleep } from '../../env/clock.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import type { CpuSample } from '../../env/dilation/cpu-sample.ts';
-import { Governor } from '../../env/dilation/governor.ts';
-import { reloadAdvice } from '../../env/load-module.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import type { WorkerInit } from '../../env/worker/control.ts';
-import { Switchboard } from '../../env/worker/switchboard.ts';
-import { fileServer, fileServerHost } from '../../machine/file-server/address.ts';
-import type { Conductor } from '../../trace/conductor.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import type { CpuSample } from '../../base/env/dilation/cpu-sample.ts';
+import { Governor } from '../../base/env/dilation/governor.ts';
+import { reloadAdvice } from '../../base/env/load-module.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import type { WorkerInit } from '../../base/env/worker/control.ts';
+import { Switchboard } from '../../base/env/worker/switchboard.ts';
+import type { Conductor } from '../../base/trace/conductor.ts';
+import { fileServer, fileServerHost } from '../../nodes/machine/file-server/address.ts';
 import type { Host, HostContext, HostedProcess, ProcessSpec } from '../assembly/host.ts';
 import { AdjustableClock } from '../cluster-clock.ts';
 import { type ProcessRole, workerNodes } from '../config/config.ts';

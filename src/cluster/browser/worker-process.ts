@@ -1,15 +1,15 @@
 // A worker's Comlink interface: start, inspect, pause and stop. All other traffic uses the process's own ports.
 
 import * as Comlink from 'comlink';
-import { type Disk, interceptDisk } from '../../env/disk.ts';
-import type { Json } from '../../env/env.ts';
-import { nullDisk } from '../../env/null-disk.ts';
-import type { ScaledClock } from '../../env/scaled-clock.ts';
-import type { ToPage, WorkerInit } from '../../env/worker/control.ts';
-import { lockDisk } from '../../env/worker/disk-locks.ts';
-import { createWorkerEnv } from '../../env/worker/worker-env.ts';
-import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
-import type { Underlay } from '../../network/underlay.ts';
+import { type Disk, interceptDisk } from '../../base/env/disk.ts';
+import type { Json } from '../../base/env/env.ts';
+import { nullDisk } from '../../base/env/null-disk.ts';
+import type { ScaledClock } from '../../base/env/scaled-clock.ts';
+import type { ToPage, WorkerInit } from '../../base/env/worker/control.ts';
+import { lockDisk } from '../../base/env/worker/disk-locks.ts';
+import { createWorkerEnv } from '../../base/env/worker/worker-env.ts';
+import type { RaftRequest, RaftStatus } from '../../kubernetes/etcd/server/raft-debugger.ts';
+import type { Underlay } from '../../nodes/network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import type {

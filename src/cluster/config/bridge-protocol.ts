@@ -1,4 +1,4 @@
-// What the page (src/cluster/browser/page-bridge.ts) and its local server (src/bridge/site/) agree on. The page's
+// What the page (src/cluster/browser/page-bridge.ts) and its local server (src/cli/bridge/site/) agree on. The page's
 // WebSocket is at bridge/BROWSER/SANDBOX?title=TITLE&claim=CLAIM, and those of its processes are below that path.
 
 /** Whether a connection takes the kubectl context: at the user's request, only if no sandbox has it, or never. */

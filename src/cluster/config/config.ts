@@ -2,9 +2,9 @@
 //
 // Invariants after `parseClusterConfig`: there is a control-plane node, names are unique, and counts are within limits.
 
-import type { UnknownProgramPolicy } from '../../cri/hollow/unknown-programs.ts';
-import { addressText, subnetOf } from '../../network/subnet.ts';
-import type { ProxyMode } from '../../proxy/backend.ts';
+import type { ProxyMode } from '../../kubernetes/proxy/backend.ts';
+import type { UnknownProgramPolicy } from '../../nodes/hollow/unknown-programs.ts';
+import { addressText, subnetOf } from '../../nodes/network/subnet.ts';
 
 export interface ClusterConfig {
   kind: 'Cluster';

@@ -1,4 +1,4 @@
-// The cluster of `drydock up`: its nodes, and what its page and its local server (src/bridge/up/) agree on.
+// The cluster of `drydock up`: its nodes, and what its page and its local server (src/cli/bridge/up/) agree on.
 
 import { type ClusterConfig, defaultClusterConfig } from './config.ts';
 

@@ -1,6 +1,6 @@
 // Parses the `resources` of a node in the cluster configuration.
 
-import { quantityValue, tryParseQuantity } from '../../api/quantity.ts';
+import { quantityValue, tryParseQuantity } from '../../kubernetes/api/quantity.ts';
 
 export interface NodeResources {
   /** A quantity: "512Mi". */

@@ -1,11 +1,11 @@
 // Parses a cluster configuration and reports all errors at once, each with its field path.
 
 import { listedAddons, withDependencies } from '../../addons/registry.ts';
-import { parseYamlValue } from '../../api/serializer/yaml-parser.ts';
-import { unknownProgramPolicies } from '../../cri/hollow/unknown-programs.ts';
-import { kubeletVersion } from '../../kubelet/config.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { proxyModes } from '../../proxy/backend.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { parseYamlValue } from '../../kubernetes/api/serializer/yaml-parser.ts';
+import { kubeletVersion } from '../../kubernetes/kubelet/config.ts';
+import { proxyModes } from '../../kubernetes/proxy/backend.ts';
+import { unknownProgramPolicies } from '../../nodes/hollow/unknown-programs.ts';
 import {
   type ClusterConfig,
   defaultClusterConfig,

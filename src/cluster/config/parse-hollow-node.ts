@@ -3,7 +3,7 @@
 // A node's name is also its host name on the cluster's network and a part of its disk's name, and it may come from a
 // link. It must therefore not be that of any other host or disk.
 
-import { isDns1123Subdomain } from '../../api/names.ts';
+import { isDns1123Subdomain } from '../../kubernetes/api/names.ts';
 import { allNodes, type ClusterConfig, components, type NodeConfig } from './config.ts';
 import { type Fields, object, show, whole } from './fields.ts';
 

@@ -1,7 +1,7 @@
 // Parses `racks`, and checks the placement of nodes in them.
 
-import { formatCidr, parseCidrBlock } from '../../api/util/ip.ts';
-import { subnetOf } from '../../network/subnet.ts';
+import { formatCidr, parseCidrBlock } from '../../kubernetes/api/util/ip.ts';
+import { subnetOf } from '../../nodes/network/subnet.ts';
 import { type ClusterConfig, limits, type RackConfig, rackCapacity, zoneLabel } from './config.ts';
 import { object, oneOf, show } from './fields.ts';
 import { advertiseAddress } from './pki.ts';

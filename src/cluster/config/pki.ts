@@ -1,6 +1,6 @@
 // The certificates of the page's cluster: the CA and the API server's serving certificate.
 
-import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
+import type { KeyPairPem } from '../../kubernetes/controllers/certificates/authority.ts';
 import type { ClusterConfig } from './config.ts';
 
 /** The API server's address for pods. It is virtual: each Linux node serves it locally. */
@@ -23,7 +23,7 @@ const validityYears = 10;
 
 /** The certificates last as long as the CA, because nothing renews them. `now`: cluster ms. */
 export async function makePki(config: ClusterConfig, now: number): Promise<ClusterPki> {
-  const { openAuthority } = await import('../../controllers/certificates/authority.ts');
+  const { openAuthority } = await import('../../kubernetes/controllers/certificates/authority.ts');
   const pairOf = ({ certificate, key }: KeyPairPem) => ({ certificate, key });
   const selfSigned = async (name: string) => pairOf(await openAuthority(now, undefined, name));
   const authority = await openAuthority(now);

@@ -1,6 +1,6 @@
 // The input of every process: the configuration, the credentials and the location of the node image.
 
-import { type Random, randomHex } from '../../env/random.ts';
+import { type Random, randomHex } from '../../base/env/random.ts';
 import type { DataDirectory } from '../static-control-plane/data-directory.ts';
 import type { Settings } from '../static-control-plane/flags/settings.ts';
 import type { ClusterConfig } from './config.ts';

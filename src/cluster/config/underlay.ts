@@ -1,6 +1,6 @@
 // The physical network that a configuration describes.
 
-import type { Underlay } from '../../network/underlay.ts';
+import type { Underlay } from '../../nodes/network/underlay.ts';
 import { allNodes, type ClusterConfig } from './config.ts';
 
 /** The underlay network of a configuration, with every node powered on, and no fault. */

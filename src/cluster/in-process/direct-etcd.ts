@@ -1,9 +1,9 @@
 // Lets an API server call an etcd in its own thread without HTTP, for throughput. That bypasses the network, so it is
 // suspended during faults.
 
-import { createDirectEtcdClient, type DirectClientConfig } from '../../etcd/client/direct.ts';
-import type { EtcdClient } from '../../etcd/client/types.ts';
-import type { Backend } from '../../etcd/server/backend.ts';
+import { createDirectEtcdClient, type DirectClientConfig } from '../../kubernetes/etcd/client/direct.ts';
+import type { EtcdClient } from '../../kubernetes/etcd/client/types.ts';
+import type { Backend } from '../../kubernetes/etcd/server/backend.ts';
 import type { StoreContext } from '../assembly/assemble.ts';
 import type { ConnectEtcd } from '../processes/process.ts';
 

@@ -1,7 +1,7 @@
 // Controllers that undo each other's work are slowed down, and ordinary work is not.
 
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { WorkQueue } from '../../client/index.ts';
+import { WorkQueue } from '../../kubernetes/client/index.ts';
 import { defaultClusterConfig, replicasOfEach } from '../config/config.ts';
 import { tightLimits } from '../processes/kube-controller-manager.ts';
 import { startSimulatedCluster } from './in-process-cluster.ts';

@@ -1,11 +1,11 @@
 // A whole cluster knows when it is idle, and ends a fast-forward as it would have ended a run of every heartbeat.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { Node, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { formatMicroTime } from '../../api/time.ts';
-import { startCluster } from '../../bridge/library/index.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { startCluster } from '../../cli/bridge/library/index.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { formatMicroTime } from '../../kubernetes/api/time.ts';
 import type { Faults } from '../cluster.ts';
 import { defaultClusterConfig, replicasOfEach } from '../config/config.ts';
 import { controllerManagerProcess } from '../processes/kube-controller-manager.ts';

@@ -1,8 +1,8 @@
 // The usual parts of a cluster whose processes all run in this thread. They are the ones that the page's workers run,
 // on hollow nodes.
 
-import { withCrypto } from '../../env/crypto.ts';
-import type { Simulation } from '../../env/simulated/simulation.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import type { Simulation } from '../../base/env/simulated/simulation.ts';
 import { type AssembledCluster, type Assembly, assembleCluster } from '../assembly/assemble.ts';
 import { defaultClusterConfig } from '../config/config.ts';
 import { makePki } from '../config/pki.ts';

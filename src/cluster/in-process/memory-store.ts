@@ -1,9 +1,9 @@
 // A store in memory: one etcd member, without Raft or a disk. Its data survives when its process is killed.
 
-import type { Env } from '../../env/env.ts';
-import { createDirectEtcdClient } from '../../etcd/client/direct.ts';
-import type { Backend } from '../../etcd/server/backend.ts';
-import { type StandaloneEtcd, type StandaloneOptions, startStandaloneEtcd } from '../../etcd/standalone.ts';
+import type { Env } from '../../base/env/env.ts';
+import { createDirectEtcdClient } from '../../kubernetes/etcd/client/direct.ts';
+import type { Backend } from '../../kubernetes/etcd/server/backend.ts';
+import { type StandaloneEtcd, type StandaloneOptions, startStandaloneEtcd } from '../../kubernetes/etcd/standalone.ts';
 import type { Store, StoreContext } from '../assembly/assemble.ts';
 import type { ConnectEtcd, StartProcess } from '../processes/process.ts';
 import { connectDirectly } from './direct-etcd.ts';

@@ -1,8 +1,8 @@
 // A parsed copy of the objects in etcd, for code that observes a simulation. It sees every revision in order, whatever
 // happens to the API server and its watches.
 
-import type { KubernetesObject, Resource } from '../../client/index.ts';
-import type { EtcdClient } from '../../etcd/client/types.ts';
+import type { KubernetesObject, Resource } from '../../kubernetes/client/index.ts';
+import type { EtcdClient } from '../../kubernetes/etcd/client/types.ts';
 
 export interface Change {
   /** The object's current state, or its last state if it was deleted. */

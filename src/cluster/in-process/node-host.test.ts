@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { nullDisk } from '../../env/null-disk.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
+import { nullDisk } from '../../base/env/null-disk.ts';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
 import { nodeHost } from './node-host.ts';
 
 const context = { trace: new TraceLog(), conductor: new Conductor(), async roundTrip() {}, startTime: undefined };

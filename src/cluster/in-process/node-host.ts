@@ -2,17 +2,17 @@
 //
 // Invariant: code in this thread cannot be terminated, so a killed process loses its clock, network and disk for good.
 
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { withDiskFullFault } from '../../env/full-disk.ts';
-import { DiskFence } from '../../env/node/disk-fence.ts';
-import { LocalNetwork } from '../../env/node/local-network.ts';
-import { createNodeEnv } from '../../env/node/node-env.ts';
-import { nullDisk } from '../../env/null-disk.ts';
-import { type ProcessFaults, setFaultyClock } from '../../env/process-faults.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { createMemoryBlocks } from '../../env/simulated/memory-blocks.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { silentTrace } from '../../env/trace.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { withDiskFullFault } from '../../base/env/full-disk.ts';
+import { DiskFence } from '../../base/env/node/disk-fence.ts';
+import { LocalNetwork } from '../../base/env/node/local-network.ts';
+import { createNodeEnv } from '../../base/env/node/node-env.ts';
+import { nullDisk } from '../../base/env/null-disk.ts';
+import { type ProcessFaults, setFaultyClock } from '../../base/env/process-faults.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { createMemoryBlocks } from '../../base/env/simulated/memory-blocks.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { silentTrace } from '../../base/env/trace.ts';
 import type { HostContext, OpenHost } from '../assembly/host.ts';
 import { AdjustableClock, type AdjustableClockOptions } from '../cluster-clock.ts';
 import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';

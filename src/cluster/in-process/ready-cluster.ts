@@ -1,8 +1,8 @@
 // Runs work on a throwaway simulated cluster once its nodes are ready: hollow nodes, virtual time, one seed.
 
-import type { Node } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { createMemoryDisks, type MemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { createMemoryDisks, type MemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import type { ClusterConfig } from '../config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from './in-process-cluster.ts';
 

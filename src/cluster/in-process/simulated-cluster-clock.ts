@@ -1,7 +1,7 @@
 // Controls cluster time in a simulation. As on the other hosts, a pause stops it, and holds up a fast-forward.
 
-import type { Simulation } from '../../env/simulated/simulation.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import type { Simulation } from '../../base/env/simulated/simulation.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
 import type { Host } from '../assembly/host.ts';
 
 /** Cluster time is a sum of fractions, so it may fall this much short of a target. */

@@ -1,11 +1,11 @@
 // Hosts all processes in a simulation, whose clock advances only while it is run.
 
-import type { Network } from '../../env/network.ts';
-import { LocalNetwork } from '../../env/node/local-network.ts';
-import { nullDisk } from '../../env/null-disk.ts';
-import { seededRandom } from '../../env/random.ts';
-import { Simulation, type SimulationOptions } from '../../env/simulated/simulation.ts';
-import { silentTrace } from '../../env/trace.ts';
+import type { Network } from '../../base/env/network.ts';
+import { LocalNetwork } from '../../base/env/node/local-network.ts';
+import { nullDisk } from '../../base/env/null-disk.ts';
+import { seededRandom } from '../../base/env/random.ts';
+import { Simulation, type SimulationOptions } from '../../base/env/simulated/simulation.ts';
+import { silentTrace } from '../../base/env/trace.ts';
 import type { OpenHost } from '../assembly/host.ts';
 import { type SimulatedClusterClock, simulatedClusterClock } from './simulated-cluster-clock.ts';
 import { type OpenDisk, type ThreadHost, threadSpawner } from './thread-host.ts';

@@ -1,10 +1,10 @@
 // What the hosts that run every process in this thread have in common. Their programs are functions.
 
-import type { Disk } from '../../env/disk.ts';
-import type { Env } from '../../env/env.ts';
-import type { ProcessTrace } from '../../env/process-trace.ts';
-import { withSeed } from '../../env/seeded-topics.ts';
-import type { Conductor } from '../../trace/conductor.ts';
+import type { Disk } from '../../base/env/disk.ts';
+import type { Env } from '../../base/env/env.ts';
+import type { ProcessTrace } from '../../base/env/process-trace.ts';
+import { withSeed } from '../../base/env/seeded-topics.ts';
+import type { Conductor } from '../../base/trace/conductor.ts';
 import type { Host, HostedProcess, ProcessSpec } from '../assembly/host.ts';
 import type { ProcessRole } from '../config/config.ts';
 import type { ClusterProcess, StartProcess } from '../processes/process.ts';

@@ -1,6 +1,6 @@
 // Readers for the fields of a record that may come from anyone's file.
 
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 
 export const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
 export const isCount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;

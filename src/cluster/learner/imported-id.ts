@@ -1,7 +1,7 @@
 // The IDs of imported lessons. The base ID, "~FOLDER", is unique within a source: a folder, zip archive or URL. If
 // another source's lesson already has it in this browser, the ID is "~FOLDER~TAG".
 
-import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
+import { fnvOffsetBasis, fnvPrime } from '../../base/lib/encoding/fnv.ts';
 
 const tagSuffix = /(?<=.)~.*/;
 

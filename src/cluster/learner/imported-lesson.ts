@@ -2,8 +2,8 @@
 //
 // Invariant: IDs are unique in a list, and so is each pair of source and base ID.
 
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { attempt } from '../../lib/errors.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import { fieldsOf } from './fields.ts';
 import { baseId, qualifiedId } from './imported-id.ts';
 

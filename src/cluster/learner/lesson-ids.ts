@@ -1,6 +1,6 @@
 // Translates the IDs that imported lessons have in a sandbox file or backup to their IDs in this browser.
 
-import { basename, lessonStash } from '../../files/path.ts';
+import { basename, lessonStash } from '../../base/files/path.ts';
 import type { SandboxContent } from '../sandbox/sandbox-file.ts';
 import { type ImportedLesson, mergeLessons, titleOf, versionsOf } from './imported-lesson.ts';
 import { lessonStateKey } from './lesson-state.ts';

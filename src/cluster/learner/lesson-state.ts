@@ -1,7 +1,7 @@
 // A lesson's state in one sandbox. It is a setting of that sandbox, so copies and files carry it.
 
-import { attempt } from '../../lib/errors.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { count, fieldsOf, isCount, textSet } from './fields.ts';
 
 export interface LessonState {

@@ -3,9 +3,9 @@
 //
 // Invariant: a version is replaced only by a live edit of that same version. Any other text is added.
 
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { checksum } from '../../lib/encoding/checksum.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { checksum } from '../../base/lib/encoding/checksum.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 
 export interface Version {
   /** A teacher's lesson may set the same assignment, with its own starter code and program. */

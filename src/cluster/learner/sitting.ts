@@ -1,6 +1,6 @@
 // The exam in a sandbox file, and how it refers to imported tasks.
 
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import { othersWorkKey } from '../sandbox/kinds.ts';
 import type { SandboxContent } from '../sandbox/sandbox-file.ts';
 import type { SandboxRecipe } from '../sandbox/sandbox-recipe.ts';

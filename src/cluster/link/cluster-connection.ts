@@ -3,10 +3,10 @@
 // Invariants: no trace event is received twice; a request is sent only on a link that the cluster has responded on,
 // because a tab that is still starting would lose it.
 
-import { type Clock, sleep, timeoutSignal } from '../../env/clock.ts';
-import { linesOf } from '../../lib/async/lines.ts';
-import { HttpClientLink } from '../../lib/http/http-link.ts';
-import type { Link } from '../../lib/http/link.ts';
+import { type Clock, sleep, timeoutSignal } from '../../base/env/clock.ts';
+import { linesOf } from '../../base/lib/async/lines.ts';
+import { HttpClientLink } from '../../base/lib/http/http-link.ts';
+import type { Link } from '../../base/lib/http/link.ts';
 import {
   type Call,
   type Caller,

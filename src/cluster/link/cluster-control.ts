@@ -3,7 +3,7 @@
 // Invariants: a viewer's breakpoints end when it leaves, and its hold on Raft messages also when a pause ends; a cluster
 // without viewers runs in real time. Its faults and programs stay.
 
-import type { Clock } from '../../env/clock.ts';
+import type { Clock } from '../../base/env/clock.ts';
 import type { Cluster, UserPrograms } from '../cluster.ts';
 import type { Visitors } from '../visitors.ts';
 import type { Calls } from './protocol.ts';

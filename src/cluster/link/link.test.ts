@@ -1,12 +1,12 @@
 // Several viewers of one cluster. assembly/faults.slow.test.ts runs its faults, pause and step through one.
 
 import { expect, test, vi } from 'vitest';
-import type { Clock } from '../../env/clock.ts';
-import { ProcessTrace } from '../../env/process-trace.ts';
-import { realClock } from '../../env/scaled-clock.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { connectionError } from '../../lib/http/fetch-errors.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { ProcessTrace } from '../../base/env/process-trace.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { connectionError } from '../../base/lib/http/fetch-errors.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
 import { FakeCluster } from '../../ui/testing/fake-cluster.ts';
 import type { Cluster } from '../cluster.ts';
 import { serveViewers } from '../testing/viewers.ts';

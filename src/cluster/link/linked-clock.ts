@@ -1,8 +1,8 @@
 // A viewer's copy of the cluster's clock. It runs on by itself between two updates.
 
-import type { Clock } from '../../env/clock.ts';
-import { wallNow } from '../../env/scaled-clock.ts';
-import type { TimeSync } from '../../lib/async/date-steps.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { wallNow } from '../../base/env/scaled-clock.ts';
+import type { TimeSync } from '../../base/lib/async/date-steps.ts';
 import type { ClusterClock } from '../cluster.ts';
 import { checkRate } from '../cluster-clock.ts';
 import type { Caller, ClockState } from './protocol.ts';

@@ -1,10 +1,10 @@
 // A cluster that runs in another tab or process. It keeps a copy of what `Cluster` returns at once, and sends the rest
 // over a link (see protocol.ts).
 
-import type { Json } from '../../env/env.ts';
-import { internStrings } from '../../env/worker/trace-batches.ts';
-import { Conductor, type ConductorControls } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
+import type { Json } from '../../base/env/env.ts';
+import { internStrings } from '../../base/env/worker/trace-batches.ts';
+import { Conductor, type ConductorControls } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
 import type {
   BridgeClient,
   Cluster,

@@ -3,7 +3,7 @@
 // Invariants: `pause`, `step` and `resume` show in `state` at once, as with a local conductor, and a state from before
 // they arrived is ignored; the conditions and gate keepers outlast a reconnection.
 
-import type { Gate } from '../../env/trace.ts';
+import type { Gate } from '../../base/env/trace.ts';
 import {
   breakpointOf,
   type ConductorControls,
@@ -11,8 +11,8 @@ import {
   type GateCondition,
   type GateKeeper,
   type WaitingGate,
-} from '../../trace/conductor.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+} from '../../base/trace/conductor.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
 import type { Caller, GateNotice, SharedParts } from './protocol.ts';
 
 export class LinkedConductor implements ConductorControls {

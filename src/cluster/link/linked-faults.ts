@@ -1,8 +1,8 @@
 // A viewer's end of the cluster's faults. It checks its arguments itself, because most methods must throw at once. A
 // change shows in `cuts`, `troubles` and `router` when the cluster has confirmed it.
 
-import { readProcessFaults } from '../../env/process-faults.ts';
-import { readRouterFaults } from '../../network/underlay.ts';
+import { readProcessFaults } from '../../base/env/process-faults.ts';
+import { readRouterFaults } from '../../nodes/network/underlay.ts';
 import type { Cluster, Faults } from '../cluster.ts';
 import { faultTargets } from '../fault-targets.ts';
 import type { Caller } from './protocol.ts';

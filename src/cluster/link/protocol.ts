@@ -1,10 +1,10 @@
 // What a cluster (serve-cluster.ts) and its viewers in other tabs or processes (linked-cluster.ts) agree on. Each viewer
 // has one link, which carries HTTP. Any path that is not listed here is the API server's.
 
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { DateStep } from '../../lib/async/date-steps.ts';
-import type { ConductorState } from '../../trace/conductor.ts';
-import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import type { DateStep } from '../../base/lib/async/date-steps.ts';
+import type { ConductorState } from '../../base/trace/conductor.ts';
+import type { TraceEvent, UnplacedEvent } from '../../base/trace/event.ts';
 import type { BridgeClient, Cluster, ClusterClock, Faults, ProcessStatus, UserProgram } from '../cluster.ts';
 import type { ClusterConfig } from '../config/config.ts';
 

@@ -2,12 +2,12 @@
 //
 // Invariant: without `control`, a viewer can change nothing.
 
-import { randomHex } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { messageOf } from '../../lib/errors.ts';
-import type { Handler } from '../../lib/http/handler.ts';
-import { textResponse, toFetchArguments } from '../../lib/http/http-link.ts';
-import { StreamedRequest } from '../../lib/http/streamed-request.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Handler } from '../../base/lib/http/handler.ts';
+import { textResponse, toFetchArguments } from '../../base/lib/http/http-link.ts';
+import { StreamedRequest } from '../../base/lib/http/streamed-request.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import {

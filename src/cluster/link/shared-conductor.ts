@@ -4,9 +4,9 @@
 // Invariants: a viewer that stops answering holds up the gates once, and is then ignored until it answers; a viewer that
 // has left holds nothing.
 
-import type { Clock } from '../../env/clock.ts';
-import type { ConductorControls, GateCondition } from '../../trace/conductor.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import type { ConductorControls, GateCondition } from '../../base/trace/conductor.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
 import type { GateCalls, GateNotice } from './protocol.ts';
 
 /** Real ms. It must outlast a page's longest rendering, or breakpoints would be missed. */

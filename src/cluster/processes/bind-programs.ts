@@ -2,9 +2,9 @@
 
 import type { Addon } from '../../addons/addon.ts';
 import { hostedPrograms } from '../../addons/programs.ts';
-import type { ContainerHost, HostedContainers } from '../../cri/hosted-container.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import type { ContainerHost, HostedContainers } from '../../kubernetes/cri/hosted-container.ts';
 import { components } from '../config/config.ts';
 import { apiServerUrl } from '../config/plan.ts';
 import { staticPodOnly } from './process.ts';

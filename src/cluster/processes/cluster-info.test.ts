@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { configMaps, roleBindings } from '../../client/index.ts';
-import { TestCluster } from '../../client/testing/test-cluster.ts';
-import { clusterInfoKey } from '../../kubeadm/files/cluster-info.ts';
+import { configMaps, roleBindings } from '../../kubernetes/client/index.ts';
+import { TestCluster } from '../../kubernetes/client/testing/test-cluster.ts';
+import { clusterInfoKey } from '../kubeadm-files/cluster-info.ts';
 import { publishClusterInfo } from './cluster-info.ts';
 
 function start() {

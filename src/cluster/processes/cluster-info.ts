@@ -2,11 +2,11 @@
 // Invariant: the ConfigMap, its Role and the binding are created only if all are absent, so deleting one persists.
 
 import { getLive, resourceOf } from '../../addons/manager/objects.ts';
-import type { ConfigMap } from '../../api/generated/types.ts';
-import { configMaps, ignoreAlreadyExists, ignoreNotFound, type RestClient } from '../../client/index.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import { clusterInfoKey, clusterInfoObjects, withCa } from '../../kubeadm/files/cluster-info.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import type { ConfigMap } from '../../kubernetes/api/generated/types.ts';
+import { configMaps, ignoreAlreadyExists, ignoreNotFound, type RestClient } from '../../kubernetes/client/index.ts';
 import { advertiseAddress } from '../config/pki.ts';
+import { clusterInfoKey, clusterInfoObjects, withCa } from '../kubeadm-files/cluster-info.ts';
 
 const retryMs = 10_000;
 

@@ -1,11 +1,11 @@
 // Tells a Linux node whether amd64 emulation is enabled. The watch starts with the node's first amd64 image.
 
-import { emulationName } from '../../api/emulation.ts';
-import { configMaps, InformerFactory, RestClient } from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { kubeletVersion } from '../../kubelet/config.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
+import { sleep } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { emulationName } from '../../kubernetes/api/emulation.ts';
+import { configMaps, InformerFactory, RestClient } from '../../kubernetes/client/index.ts';
+import { kubeletVersion } from '../../kubernetes/kubelet/config.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 
 /** Without an API server, emulation counts as disabled after this many ms. */

@@ -1,10 +1,10 @@
 // The process of one etcd member.
 
-import type { Json } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { NotMemberError } from '../../etcd/errors.ts';
-import { type EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
-import { type Damage, describeDamage, describeDiskSpace } from '../../etcd/server/damage.ts';
+import type { Json } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { NotMemberError } from '../../kubernetes/etcd/errors.ts';
+import { type EtcdMemberConfig, startEtcdMember } from '../../kubernetes/etcd/index.ts';
+import { type Damage, describeDamage, describeDiskSpace } from '../../kubernetes/etcd/server/damage.ts';
 import { nodeOfProcess, processes } from '../config/config.ts';
 import { onKill, type StartProcess } from './process.ts';
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LocalNetwork } from '../../env/node/local-network.ts';
-import { createNodeEnv } from '../../env/node/node-env.ts';
-import { realNow, ScaledClock } from '../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { type StandaloneEtcd, startStandaloneEtcd } from '../../etcd/standalone.ts';
+import { LocalNetwork } from '../../base/env/node/local-network.ts';
+import { createNodeEnv } from '../../base/env/node/node-env.ts';
+import { realNow, ScaledClock } from '../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { type StandaloneEtcd, startStandaloneEtcd } from '../../kubernetes/etcd/standalone.ts';
 import { defaultClusterConfig } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import { socketTo } from '../testing/local-server.ts';

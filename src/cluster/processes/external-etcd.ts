@@ -1,13 +1,13 @@
 // A proxy for an external etcd. It listens under a member's name and forwards requests through the local server
-// (src/bridge/site/etcd-servers.ts). Killing it does not affect etcd.
+// (src/cli/bridge/site/etcd-servers.ts). Killing it does not affect etcd.
 //
 // Invariant: the data is used only while it carries this sandbox's ownership marker.
 
-import { sleep, timeoutSignal } from '../../env/clock.ts';
-import type { Json } from '../../env/env.ts';
-import { linesOf } from '../../lib/async/lines.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { textResponse, toFetchArguments } from '../../lib/http/http-link.ts';
+import { sleep, timeoutSignal } from '../../base/env/clock.ts';
+import type { Json } from '../../base/env/env.ts';
+import { linesOf } from '../../base/lib/async/lines.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { textResponse, toFetchArguments } from '../../base/lib/http/http-link.ts';
 import type { ExternalEtcd } from '../config/config.ts';
 import type { StartProcess } from './process.ts';
 import { openServerConnection } from './server-connection.ts';

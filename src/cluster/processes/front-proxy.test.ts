@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { ServiceTls } from '../../apiserver/config.ts';
-import { secured } from '../../apiserver/streams/dial.ts';
-import { secureConnection } from '../../bridge/outbound/tls-client.ts';
-import { type KeyPairPem, openAuthority, selfSigned } from '../../controllers/certificates/authority.ts';
-import { socketPair } from '../../cri/hollow/hosted/socket.ts';
-import { realClock as clock } from '../../env/scaled-clock.ts';
-import { acceptTls } from '../../lib/tls/index.ts';
+import { realClock as clock } from '../../base/env/scaled-clock.ts';
+import { socketPair } from '../../base/lib/memory-socket.ts';
+import { acceptTls } from '../../base/lib/tls/index.ts';
+import { secureConnection } from '../../cli/bridge/outbound/tls-client.ts';
+import type { ServiceTls } from '../../kubernetes/apiserver/config.ts';
+import { secured } from '../../kubernetes/apiserver/streams/dial.ts';
+import { type KeyPairPem, openAuthority, selfSigned } from '../../kubernetes/controllers/certificates/authority.ts';
 import { frontProxyOf } from './front-proxy.ts';
 
 const authority = await openAuthority(clock.now());

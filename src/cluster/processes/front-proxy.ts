@@ -1,11 +1,11 @@
 // The identity with which the API server calls extension API servers.
 
-import { frontProxyClientName } from '../../apiserver/apiregistration/authentication-trust.ts';
-import type { ApiServerConfig } from '../../apiserver/config.ts';
-import type { Clock } from '../../env/clock.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { earliestDate } from '../../lib/async/date-steps.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { earliestDate } from '../../base/lib/async/date-steps.ts';
+import { frontProxyClientName } from '../../kubernetes/apiserver/apiregistration/authentication-trust.ts';
+import type { ApiServerConfig } from '../../kubernetes/apiserver/config.ts';
 import type { ClusterPki } from '../config/pki.ts';
 
 /** Nothing renews the certificate while the server runs. */
@@ -23,7 +23,7 @@ export function frontProxyOf(
 ): FrontProxy {
   async function issue(): ReturnType<FrontProxy> {
     const { openAuthority, siblingAuthority } = await loadModule(
-      () => import('../../controllers/certificates/authority.ts'),
+      () => import('../../kubernetes/controllers/certificates/authority.ts'),
     );
     const now = earliestDate(clock);
     return withCrypto(async () => {

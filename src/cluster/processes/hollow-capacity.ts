@@ -1,6 +1,6 @@
 // The capacity that a hollow node reports.
 
-import type { HollowNodeOptions } from '../../cri/hollow/index.ts';
+import type { HollowNodeOptions } from '../../nodes/hollow/index.ts';
 import type { NodeConfig } from '../config/config.ts';
 
 /** The number of pods is the kubelet's option instead. */

@@ -2,12 +2,12 @@
 // but needs neither to run.
 
 import { KubernetesRecords } from '../../addons/coredns/kubernetes.ts';
-import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
-import { endpointSlices, InformerFactory, nodes, RestClient, services } from '../../client/index.ts';
-import type { ClusterRoutes } from '../../cri/hollow/hosting.ts';
-import type { Env } from '../../env/env.ts';
-import { type Route, routesOf } from '../../proxy/routes.ts';
-import { RoundRobin } from '../../proxy/userspace/round-robin.ts';
+import type { Env } from '../../base/env/env.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../kubernetes/api/util/ip.ts';
+import { endpointSlices, InformerFactory, nodes, RestClient, services } from '../../kubernetes/client/index.ts';
+import { type Route, routesOf } from '../../kubernetes/proxy/routes.ts';
+import { RoundRobin } from '../../kubernetes/proxy/userspace/round-robin.ts';
+import type { ClusterRoutes } from '../../nodes/hollow/hosting.ts';
 import type { WorkerNode } from '../config/config.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 

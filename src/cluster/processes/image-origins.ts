@@ -1,14 +1,14 @@
 // Tells the page's scheduler where Linux nodes would get an image, from the sources that they search.
 
-import { mappedImage } from '../../cri/image-map.ts';
-import { formatImageReference, imageRepository, parseImageReference } from '../../cri/image-reference.ts';
-import { fetchFrom } from '../../env/download.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { BlobCache } from '../../image-store/blob-cache.ts';
-import { BundledRegistry } from '../../image-store/bundled-registry.ts';
-import { chooseImage } from '../../image-store/catalogue.ts';
-import { ImageLocator } from '../../image-store/image-locator.ts';
-import type { FindImageOrigin } from '../../scheduler/scheduling/image-placement.ts';
+import { fetchFrom } from '../../base/env/download.ts';
+import { openIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
+import { mappedImage } from '../../kubernetes/cri/image-map.ts';
+import { formatImageReference, imageRepository, parseImageReference } from '../../kubernetes/cri/image-reference.ts';
+import type { FindImageOrigin } from '../../kubernetes/scheduler/scheduling/image-placement.ts';
+import { BlobCache } from '../../nodes/image-store/blob-cache.ts';
+import { BundledRegistry } from '../../nodes/image-store/bundled-registry.ts';
+import { chooseImage } from '../../nodes/image-store/catalogue.ts';
+import { ImageLocator } from '../../nodes/image-store/image-locator.ts';
 import type { ClusterConfig } from '../config/config.ts';
 import { imageDiskOf } from '../storage/names.ts';
 

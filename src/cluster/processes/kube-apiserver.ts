@@ -1,12 +1,12 @@
 // The process of one API server.
 
-import { reloadHost } from '../../apiserver/encryption/rules.ts';
-import { startApiServer } from '../../apiserver/index.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import type { Network } from '../../env/network.ts';
-import { createEtcdClient } from '../../etcd/client/index.ts';
-import { validationDates } from '../../lib/async/date-steps.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import type { Network } from '../../base/env/network.ts';
+import { validationDates } from '../../base/lib/async/date-steps.ts';
+import { reloadHost } from '../../kubernetes/apiserver/encryption/rules.ts';
+import { startApiServer } from '../../kubernetes/apiserver/index.ts';
+import { createEtcdClient } from '../../kubernetes/etcd/client/index.ts';
 import { nodeOfProcess, type ProcessRole, processes } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { frontProxyOf } from './front-proxy.ts';
@@ -37,7 +37,7 @@ export const apiServerProcess =
     const openNetworkClient = () => createEtcdClient({ endpoints, fetch, clock: env.clock, random });
     let etcd = host.connectEtcd?.(env, openNetworkClient) ?? openNetworkClient();
     if (settings?.encryption) {
-      const { encryptingClient } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
+      const { encryptingClient } = await loadModule(() => import('../../kubernetes/apiserver/encryption/client.ts'));
       const client = encryptingClient(etcd, settings.encryption, env.random);
       const reloads = env.network.serve(reloadHost(env.name), async (request) => {
         client.reload(await request.json());
@@ -78,7 +78,7 @@ export const apiServerProcess =
 const trusting = ({ clock }: Env, caBundle: string) => ({
   caBundle,
   async verifyCertificate(token: string, hasKey?: boolean) {
-    const { userOfProof } = await loadModule(() => import('../../controllers/certificates/client-proof.ts'));
+    const { userOfProof } = await loadModule(() => import('../../kubernetes/controllers/certificates/client-proof.ts'));
     return userOfProof(token, caBundle, validationDates(clock), hasKey);
   },
 });

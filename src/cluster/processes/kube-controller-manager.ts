@@ -2,13 +2,13 @@
 // the add-on manager, and publishes cluster-info.
 
 import { runAddonManager } from '../../addons/manager/manager.ts';
-import { RestClient } from '../../client/index.ts';
-import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
-import type { CertificateSigner } from '../../controllers/certificates/signer-policy.ts';
-import { type ControllerManagerOptions, startControllerManager } from '../../controllers/index.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { RestClient } from '../../kubernetes/client/index.ts';
+import type { KeyPairPem } from '../../kubernetes/controllers/certificates/authority.ts';
+import type { CertificateSigner } from '../../kubernetes/controllers/certificates/signer-policy.ts';
+import { type ControllerManagerOptions, startControllerManager } from '../../kubernetes/controllers/index.ts';
 import { apiServerUrl, type ClusterPlan, identityOf, installerUser, tokenOf } from '../config/plan.ts';
 import { publishClusterInfo } from './cluster-info.ts';
 import { errorLogging, type StartProcess } from './process.ts';
@@ -66,7 +66,7 @@ async function publishInfo({ clock, network }: Env, plan: ClusterPlan, signal: A
 /** Signs certificate requests; its code is loaded with the first of them. */
 function signerOf(env: Env, authority: KeyPairPem): CertificateSigner {
   const load = lazy(async () => {
-    const { openAuthority } = await loadModule(() => import('../../controllers/certificates/authority.ts'));
+    const { openAuthority } = await loadModule(() => import('../../kubernetes/controllers/certificates/authority.ts'));
     return (await withCrypto(() => openAuthority(env.clock.now(), authority))).signer;
   });
   return {

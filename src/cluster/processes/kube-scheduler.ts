@@ -1,8 +1,8 @@
 // The process of one scheduler. The Lease holder is active, and the others stand by.
 
-import { loadModule } from '../../env/load-module.ts';
-import { type SchedulerOptions, startScheduler } from '../../scheduler/index.ts';
-import type { FindImageOrigin } from '../../scheduler/scheduling/image-placement.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { type SchedulerOptions, startScheduler } from '../../kubernetes/scheduler/index.ts';
+import type { FindImageOrigin } from '../../kubernetes/scheduler/scheduling/image-placement.ts';
 import type { ClusterConfig } from '../config/config.ts';
 import { apiServerUrl, identityOf, tokenOf } from '../config/plan.ts';
 import { errorLogging, type StartProcess } from './process.ts';

@@ -1,18 +1,18 @@
 // The kubelet's port as pods and other nodes see it: HTTPS in front of the API that the API server calls directly.
 
-import { kubeletPort } from '../../apiserver/streams/kubelet.ts';
-import { RestClient } from '../../client/index.ts';
-import type { KeyPairPem } from '../../controllers/certificates/authority.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { withKubeletAuth } from '../../kubelet/server/auth.ts';
-import { earliestDate, validationDates } from '../../lib/async/date-steps.ts';
-import { resetDuplex } from '../../lib/http/connection.ts';
-import { serveFetch } from '../../lib/http/fetch-server.ts';
-import type { Duplex } from '../../lib/socket.ts';
-import type { KeyPair } from '../../lib/tls/index.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { earliestDate, validationDates } from '../../base/lib/async/date-steps.ts';
+import { resetDuplex } from '../../base/lib/http/connection.ts';
+import { serveFetch } from '../../base/lib/http/fetch-server.ts';
+import type { Duplex } from '../../base/lib/socket.ts';
+import type { KeyPair } from '../../base/lib/tls/index.ts';
+import { kubeletPort } from '../../kubernetes/apiserver/streams/kubelet.ts';
+import { RestClient } from '../../kubernetes/client/index.ts';
+import type { KeyPairPem } from '../../kubernetes/controllers/certificates/authority.ts';
+import { withKubeletAuth } from '../../kubernetes/kubelet/server/auth.ts';
 import { apiServerUrl, type ClusterPlan, tokenOf } from '../config/plan.ts';
 
 /** Nothing renews the certificate while the node runs. */
@@ -21,7 +21,7 @@ const handshakeTimeoutMs = 60_000;
 
 /** As with `serverTLSBootstrap`, the cluster's CA signs it, so a client can verify it with its pod's ca.crt. */
 async function servingKeyPair({ clock, name }: Env, nodeIp: string, authority?: KeyPairPem): Promise<KeyPair> {
-  const { openAuthority } = await loadModule(() => import('../../controllers/certificates/authority.ts'));
+  const { openAuthority } = await loadModule(() => import('../../kubernetes/controllers/certificates/authority.ts'));
   const { certificate: cert, key } = await withCrypto(async () =>
     (await openAuthority(earliestDate(clock), authority)).issue(
       {
@@ -57,7 +57,7 @@ export function kubeletHttps(
   let keyPair: KeyPair | undefined;
 
   async function serve(connection: Duplex): Promise<void> {
-    const { acceptTls } = await loadModule(() => import('../../lib/tls/index.ts'));
+    const { acceptTls } = await loadModule(() => import('../../base/lib/tls/index.ts'));
     keyPair ??= await servingKeyPair(env, nodeIp, authority);
     const { signal, cancel } = timeoutSignal(env.clock, handshakeTimeoutMs);
     const options = { ...validationDates(env.clock), keyPair, alpn: ['http/1.1'], signal };

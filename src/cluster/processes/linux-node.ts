@@ -1,14 +1,14 @@
 // The page's node process: an emulated Linux machine if the image is available, unless it is hollow or a Docker host.
 
-import { createV86Node, type V86NodeOptions } from '../../cri/v86/index.ts';
-import { lazyDockerd } from '../../dockerd/lazy.ts';
-import { every } from '../../env/clock.ts';
-import { reportDownload } from '../../env/download-status.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
-import { remoteEmulator } from '../../machine/emulator/remote-emulator.ts';
+import { every } from '../../base/env/clock.ts';
+import { reportDownload } from '../../base/env/download-status.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { openIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
+import { lazyDockerd } from '../../nodes/dockerd/lazy.ts';
+import { outboundFetchVia } from '../../nodes/image-store/outbound-fetch.ts';
+import { remoteEmulator } from '../../nodes/machine/emulator/remote-emulator.ts';
+import { createV86Node, type V86NodeOptions } from '../../nodes/v86/index.ts';
 import { nodePackages } from '../../package-managers/node-packages.ts';
 import { allNodes } from '../config/config.ts';
 import { advertiseAddress, apiServerNames, type ClusterPki } from '../config/pki.ts';
@@ -53,7 +53,7 @@ export async function linuxMachine(
   >,
 ): Promise<Machine> {
   const router = node.rack
-    ? new (await loadModule(() => import('../../network/router.ts'))).Router(node.rack, underlayOf(plan.config))
+    ? new (await loadModule(() => import('../../nodes/network/router.ts'))).Router(node.rack, underlayOf(plan.config))
     : undefined;
   const stopping = new AbortController();
   const emulation = emulationSetting(env, plan, stopping.signal);
@@ -68,7 +68,7 @@ export async function linuxMachine(
     const { spec } = await (await fetchApi('/api/v1/namespaces/default/services/kubernetes')).json();
     const { dnsNames, ipAddresses } = apiServerNames(plan.config.networking);
     if (!spec || ipAddresses.includes(spec.clusterIP)) return pki.apiServer;
-    const { openAuthority } = await import('../../controllers/certificates/authority.ts');
+    const { openAuthority } = await import('../../kubernetes/controllers/certificates/authority.ts');
     const authority = await openAuthority(env.clock.now(), pki.authority);
     return authority.issueServer(dnsNames, [...ipAddresses, spec.clusterIP], certificateValidityYears);
   }

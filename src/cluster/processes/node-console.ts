@@ -1,15 +1,15 @@
 // A node's console at <node>:22: its files, programs and container runtime, for ssh (see node-client.ts).
 
-import { fileCalls } from '../../cri/node-files.ts';
-import type { NodeOs } from '../../cri/node-os.ts';
-import type { ExecOptions } from '../../cri/runtime.ts';
-import { decodeValue, encodeValue, toWireError } from '../../cri/wire/calls.ts';
-import { serveProcess } from '../../cri/wire/processes.ts';
-import type { Env } from '../../env/env.ts';
-import type { Closable, Handler } from '../../env/network.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { bufferedResponse } from '../../lib/http/buffered-http.ts';
-import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../lib/http/channel-stream.ts';
+import type { Env } from '../../base/env/env.ts';
+import type { Closable, Handler } from '../../base/env/network.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { bufferedResponse } from '../../base/lib/http/buffered-http.ts';
+import { channelStreamType, channels, decodeFrames, encodeFrame } from '../../base/lib/http/channel-stream.ts';
+import { fileCalls } from '../../kubernetes/cri/node-files.ts';
+import type { NodeOs } from '../../kubernetes/cri/node-os.ts';
+import type { ExecOptions } from '../../kubernetes/cri/runtime.ts';
+import { decodeValue, encodeValue, toWireError } from '../../kubernetes/cri/wire/calls.ts';
+import { serveProcess } from '../../kubernetes/cri/wire/processes.ts';
 import { adminUser, type ClusterPlan, consoleTokenHeader, tokenOf } from '../config/plan.ts';
 import type { Machine } from './node.ts';
 

@@ -1,14 +1,14 @@
 // How a process of the cluster is started, wherever it is hosted.
 
-import type { RequestFaultPolicy } from '../../apiserver/faults/request-faults.ts';
-import type { Env, Json, Running } from '../../env/env.ts';
-import type { EtcdClient } from '../../etcd/client/types.ts';
-import type { Damage } from '../../etcd/server/damage.ts';
-import type { Membership } from '../../etcd/server/inspect.ts';
-import type { RaftRequest, RaftStatus } from '../../etcd/server/raft-debugger.ts';
-import { messageOf } from '../../lib/errors.ts';
-import type { EgressPolicy } from '../../lib/http/restricted-egress.ts';
-import type { Underlay } from '../../network/underlay.ts';
+import type { Env, Json, Running } from '../../base/env/env.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { EgressPolicy } from '../../base/lib/http/restricted-egress.ts';
+import type { RequestFaultPolicy } from '../../kubernetes/apiserver/faults/request-faults.ts';
+import type { EtcdClient } from '../../kubernetes/etcd/client/types.ts';
+import type { Damage } from '../../kubernetes/etcd/server/damage.ts';
+import type { Membership } from '../../kubernetes/etcd/server/inspect.ts';
+import type { RaftRequest, RaftStatus } from '../../kubernetes/etcd/server/raft-debugger.ts';
+import type { Underlay } from '../../nodes/network/underlay.ts';
 import type { MachineKind } from '../config/config.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import type { NodeSupervisor } from '../static-control-plane/supervisor.ts';

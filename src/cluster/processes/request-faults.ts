@@ -1,8 +1,8 @@
 // An API server's copy of the cluster's rules for request faults. It loads nothing until there is a rule.
 
-import type { RequestFaultPolicy } from '../../apiserver/faults/request-faults.ts';
-import type { ActiveRule, ClaimFault, RulePolicy } from '../../apiserver/faults/rule-policy.ts';
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import type { RequestFaultPolicy } from '../../kubernetes/apiserver/faults/request-faults.ts';
+import type { ActiveRule, ClaimFault, RulePolicy } from '../../kubernetes/apiserver/faults/rule-policy.ts';
 
 /** Replaces the rules. */
 export type SetRequestRules = (rules: readonly ActiveRule[], claim: ClaimFault) => Promise<void>;
@@ -17,7 +17,7 @@ export function createRequestFaults(): RequestFaults {
   return {
     requestFaults: () => policy,
     async setRequestRules(rules, claim) {
-      const module = await loadModule(() => import('../../apiserver/faults/rule-policy.ts'));
+      const module = await loadModule(() => import('../../kubernetes/apiserver/faults/rule-policy.ts'));
       policy ??= new module.RulePolicy(claim);
       policy.set(rules);
     },

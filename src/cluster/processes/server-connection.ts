@@ -1,7 +1,7 @@
-// A process's connection to the local server: HTTP over its own WebSocket (the other end is src/bridge/site/).
+// A process's connection to the local server: HTTP over its own WebSocket (the other end is src/cli/bridge/site/).
 
-import { HttpClientLink } from '../../lib/http/http-link.ts';
-import { SocketLink } from '../../lib/http/socket-link.ts';
+import { HttpClientLink } from '../../base/lib/http/http-link.ts';
+import { SocketLink } from '../../base/lib/http/socket-link.ts';
 import { connectToServer } from '../browser/local-server.ts';
 import type { LocalServer } from '../config/plan.ts';
 

@@ -1,11 +1,11 @@
 // The `processDisks` of sandbox format 11: the blobs and log records of each process's disk, as lists of shared pieces.
 // The pieces' bytes follow the JSON.
 
-import type { LogRecord } from '../../env/disk.ts';
-import { type DiskImage, sizeOfImage } from '../../env/disk-image.ts';
-import { isGzippedChunk } from '../../etcd/server/disk-snapshot.ts';
-import { concat, formatMegabytes } from '../../lib/encoding/bytes.ts';
-import { isObject } from '../../lib/is-object.ts';
+import type { LogRecord } from '../../base/env/disk.ts';
+import { type DiskImage, sizeOfImage } from '../../base/env/disk-image.ts';
+import { concat, formatMegabytes } from '../../base/lib/encoding/bytes.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { isGzippedChunk } from '../../kubernetes/etcd/server/disk-snapshot.ts';
 import { PiecePool } from './piece-pool.ts';
 import { damagedSandboxError, type Fields, isSize } from './sandbox-recipe.ts';
 

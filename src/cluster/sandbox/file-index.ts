@@ -1,12 +1,12 @@
 // The `tree` of sandbox format 8: a list of files, folders and symbolic links. The files' bytes follow the JSON.
 
-import { wallNow } from '../../env/scaled-clock.ts';
-import { type FileEntry, importEntries } from '../../files/archive.ts';
-import { FileError } from '../../files/file-system.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { nameOf, pathOf } from '../../files/path.ts';
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { wallNow } from '../../base/env/scaled-clock.ts';
+import { type FileEntry, importEntries } from '../../base/files/archive.ts';
+import { FileError } from '../../base/files/file-system.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { nameOf, pathOf } from '../../base/files/path.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { addNamedFiles, type NamedFile } from './named-files.ts';
 import { DamagedSandboxError, damagedSandboxError, isSize } from './sandbox-recipe.ts';
 

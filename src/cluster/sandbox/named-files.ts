@@ -1,10 +1,10 @@
 // Files as localStorage and sandbox formats 1 to 7 hold them: a flat map of names, which need not form a tree.
 
-import type { FileTree } from '../../files/file-tree.ts';
-import { scriptMode } from '../../files/mode.ts';
-import { absolute, divertPath, home, pathOf } from '../../files/path.ts';
-import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
+import type { FileTree } from '../../base/files/file-tree.ts';
+import { scriptMode } from '../../base/files/mode.ts';
+import { absolute, divertPath, home, pathOf } from '../../base/files/path.ts';
+import { bytesOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { sameBytes, toBytes } from '../../base/lib/encoding/bytes.ts';
 
 export type NamedFile = [name: string, content: Uint8Array];
 

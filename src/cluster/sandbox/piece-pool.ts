@@ -4,8 +4,8 @@
 // Boundaries depend only on nearby content (content-defined chunking with a gear hash), so equal data yields equal
 // pieces even at different offsets. They are no part of the file format.
 
-import { sameBytes } from '../../lib/encoding/bytes.ts';
-import { checksum } from '../../lib/encoding/checksum.ts';
+import { sameBytes } from '../../base/lib/encoding/bytes.ts';
+import { checksum } from '../../base/lib/encoding/checksum.ts';
 
 const minPieceSize = 512;
 /** A boundary follows one byte in 2,048, on average. */

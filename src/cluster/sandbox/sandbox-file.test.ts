@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { collect, gunzip, streamOf, toBytes } from '../../lib/encoding/bytes.ts';
+import { collect, gunzip, streamOf, toBytes } from '../../base/lib/encoding/bytes.ts';
 import { defaultClusterConfig, kubeadmConfig, previousVersion, racksConfig } from '../config/config.ts';
 import { packSandbox, readSandboxData, unpackSandbox } from './sandbox-file.ts';
 import type { SandboxRecipe } from './sandbox-recipe.ts';

@@ -5,12 +5,12 @@
 // Invariant: what one version writes every later one reads. A change that older ones could not read raises `format`;
 // each content is written in the oldest format that can hold it.
 
-import type { FileEntry } from '../../files/archive.ts';
-import type { TrashEntry } from '../../files/trash-view.ts';
-import { StreamReader } from '../../lib/async/stream-reader.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { isObject } from '../../lib/is-object.ts';
+import type { FileEntry } from '../../base/files/archive.ts';
+import type { TrashEntry } from '../../base/files/trash-view.ts';
+import { StreamReader } from '../../base/lib/async/stream-reader.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import type { TransferOptions } from '../cluster.ts';
 import { installedBlob } from '../static-control-plane/installed.ts';
 import { diskIndexOf, hasCompressedSnapshot, type ProcessDisks, readDisks } from './disk-index.ts';

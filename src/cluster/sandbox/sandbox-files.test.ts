@@ -1,9 +1,9 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { exportEntries, type FileEntry } from '../../files/archive.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { home, nameOf, pathOf } from '../../files/path.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { exportEntries, type FileEntry } from '../../base/files/archive.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { home, nameOf, pathOf } from '../../base/files/path.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
 import { defaultClusterConfig as config } from '../config/config.ts';
 import { packSandbox, readSandboxData, unpackSandbox } from './sandbox-file.ts';
 import { entriesOf, withEntries } from './sandbox-files.ts';

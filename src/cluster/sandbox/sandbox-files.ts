@@ -1,10 +1,10 @@
 // Puts a file system into the content of a sandbox file or link, and takes it out of one of any format.
 
-import { exportEntries, type FileEntry, importEntries } from '../../files/archive.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { scriptMode } from '../../files/mode.ts';
-import { dirname, nameOf, standardDirectories } from '../../files/path.ts';
-import { sameBytes, toBytes } from '../../lib/encoding/bytes.ts';
+import { exportEntries, type FileEntry, importEntries } from '../../base/files/archive.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { scriptMode } from '../../base/files/mode.ts';
+import { dirname, nameOf, standardDirectories } from '../../base/files/path.ts';
+import { sameBytes, toBytes } from '../../base/lib/encoding/bytes.ts';
 import { defaultModes } from './file-index.ts';
 import { addNamedFiles, binaryPrefix, namedFilesOf, textPrefix } from './named-files.ts';
 import type { SandboxContent } from './sandbox-file.ts';

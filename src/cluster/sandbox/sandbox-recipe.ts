@@ -1,12 +1,12 @@
 // A recipe that recreates a sandbox: configuration, initial state and actions. It comes from links, so it is untrusted.
 
-import type { Extent } from '../../env/block-store.ts';
-import { type ProcessFaults, readProcessFaults } from '../../env/process-faults.ts';
-import type { FileEntry } from '../../files/archive.ts';
-import type { LoadedImage } from '../../image-store/blob-cache.ts';
-import { attempt } from '../../lib/errors.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
+import type { Extent } from '../../base/env/block-store.ts';
+import { type ProcessFaults, readProcessFaults } from '../../base/env/process-faults.ts';
+import type { FileEntry } from '../../base/files/archive.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import type { LoadedImage } from '../../nodes/image-store/blob-cache.ts';
+import { type RouterFaults, readRouterFaults } from '../../nodes/network/underlay.ts';
 import type { Cut } from '../cluster.ts';
 import { type ClusterConfig, faultTargets } from '../config/config.ts';
 

@@ -1,9 +1,9 @@
 // The `trash` of sandbox format 11: earlier versions of files. Their bytes follow those of the process disks.
 
-import { absolute } from '../../files/path.ts';
-import { type TrashItem, trashLimits } from '../../files/trash.ts';
-import type { TrashEntry } from '../../files/trash-view.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { absolute } from '../../base/files/path.ts';
+import { type TrashItem, trashLimits } from '../../base/files/trash.ts';
+import type { TrashEntry } from '../../base/files/trash-view.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { damagedSandboxError, isSize } from './sandbox-recipe.ts';
 
 const permissionBits = 0o7777;

@@ -1,12 +1,12 @@
 // Writes the API server's audit log in its container, and rotates it. Whatever the flags allow, it keeps 4 MiB and
 // 8 MiB of backups: a node's /var is in memory, and its /etc is in the browser's storage.
 
-import { klog } from '../../api/util/klog.ts';
-import type { ApiServerConfig } from '../../apiserver/config.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { absolute, dirname } from '../../files/path.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { absolute, dirname } from '../../base/files/path.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { klog } from '../../kubernetes/api/util/klog.ts';
+import type { ApiServerConfig } from '../../kubernetes/apiserver/config.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
 
 const mebibyte = 2 ** 20;
 const maxLogBytes = 4 * mebibyte;

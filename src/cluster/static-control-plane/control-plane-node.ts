@@ -2,21 +2,21 @@
 // writes the files, creates kubeadm's objects and labels the Node.
 
 import type { Program } from '../../addons/addon.ts';
-import { RestClient } from '../../client/index.ts';
-import type { NodeFiles } from '../../cri/node-files.ts';
-import type { NodeOs } from '../../cri/node-os.ts';
-import { rfc3339 } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { randomHex } from '../../env/random.ts';
-import { defaultConfiguration } from '../../kubeadm/files/configuration.ts';
-import { nodeFiles } from '../../kubeadm/files/index.ts';
-import { componentImages, kubernetesDir, manifestsDir, pkiDir } from '../../kubeadm/files/layout.ts';
-import { controlPlaneTaint, kubeadmObjects } from '../../kubeadm/files/objects.ts';
-import { installedVersion, releases } from '../../kubeadm/files/versions.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { rfc3339 } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { RestClient } from '../../kubernetes/client/index.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
+import type { NodeOs } from '../../kubernetes/cri/node-os.ts';
 import { type Component, components, controlPlaneNodes, type WorkerNode } from '../config/config.ts';
 import type { ClusterPki } from '../config/pki.ts';
 import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../config/plan.ts';
+import { defaultConfiguration } from '../kubeadm-files/configuration.ts';
+import { nodeFiles } from '../kubeadm-files/index.ts';
+import { componentImages, kubernetesDir, manifestsDir, pkiDir } from '../kubeadm-files/layout.ts';
+import { controlPlaneTaint, kubeadmObjects } from '../kubeadm-files/objects.ts';
+import { installedVersion, releases } from '../kubeadm-files/versions.ts';
 import { adoptPrefix, defaultDataDir, idFile } from './data-directory.ts';
 import { Endpoints } from './endpoints.ts';
 import { initializeNode, publishCa } from './initial-objects.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
 import { adoptPrefix, currentData, forcePrefix, openDataDirectory } from './data-directory.ts';
 
 async function member() {

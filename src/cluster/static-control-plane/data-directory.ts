@@ -1,8 +1,8 @@
 // etcd's data directories in a kubeadm-style cluster. A directory on the node holds only an ID, in member/wal/id. The
 // data is in a partition of the member's own disk, which is much faster than the emulated one.
 
-import { type Disk, locate } from '../../env/disk.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { type Disk, locate } from '../../base/env/disk.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
 
 export interface DataDirectory {
   id: string;

@@ -1,15 +1,15 @@
 // The ports of the control-plane containers, which forward requests to their processes.
 
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import { followProbe, probeTimedOut } from '../../cri/http-probe.ts';
-import type { HttpProbe, ProbeOutcome } from '../../cri/node-os.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { type FetchTarget, serveFetch } from '../../lib/http/fetch-server.ts';
-import type { Duplex } from '../../lib/socket.ts';
-import type { KeyPair } from '../../lib/tls/index.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { type FetchTarget, serveFetch } from '../../base/lib/http/fetch-server.ts';
+import type { Duplex } from '../../base/lib/socket.ts';
+import type { KeyPair } from '../../base/lib/tls/index.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
+import { followProbe, probeTimedOut } from '../../kubernetes/cri/http-probe.ts';
+import type { HttpProbe, ProbeOutcome } from '../../kubernetes/cri/node-os.ts';
 
 interface Endpoint {
   addresses: string[];
@@ -32,7 +32,7 @@ export class Endpoints {
     const { addresses, port, keyPair, handle } = endpoint;
     const secure = async (connection: Duplex) => {
       if (!keyPair) return connection;
-      const { acceptTls } = await loadModule(() => import('../../lib/tls/index.ts'));
+      const { acceptTls } = await loadModule(() => import('../../base/lib/tls/index.ts'));
       return acceptTls(connection, { keyPair: await keyPair(), now: this.#env.clock.now(), signal: host.signal });
     };
     const accept = (connection: Duplex) =>

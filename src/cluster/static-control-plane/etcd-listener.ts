@@ -1,13 +1,13 @@
 // What etcdctl finds at an address in a kubeadm-style cluster, according to etcd's manifest and certificates on that
 // node.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
-import type { Env } from '../../env/env.ts';
-import type { MemberChangeResponse } from '../../etcd/api/types.ts';
-import type { EtcdctlIo, Listener } from '../../etcdctl/io.ts';
-import { manifestsDir } from '../../kubeadm/files/layout.ts';
-import { bufferedResponse } from '../../lib/http/buffered-http.ts';
+import type { Env } from '../../base/env/env.ts';
+import { bufferedResponse } from '../../base/lib/http/buffered-http.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
+import type { MemberChangeResponse } from '../../kubernetes/etcd/api/types.ts';
+import type { EtcdctlIo, Listener } from '../../kubernetes/etcdctl/io.ts';
 import { type ClusterConfig, controlPlaneNodes, nodeOfProcess } from '../config/config.ts';
+import { manifestsDir } from '../kubeadm-files/layout.ts';
 
 const clientPort = 2379;
 /** The scheme and host of a URL such as http://etcd-1:2380. */

@@ -3,10 +3,10 @@
 
 import type { Manifest } from '../../addons/addon.ts';
 import { resourceOf } from '../../addons/manager/objects.ts';
-import { configMaps, ignoreNotFound, isAlreadyExists, nodes, type RestClient } from '../../client/index.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import { clusterInfoKey, withCa } from '../../kubeadm/files/cluster-info.ts';
-import { controlPlaneLabels } from '../../kubeadm/files/objects.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { configMaps, ignoreNotFound, isAlreadyExists, nodes, type RestClient } from '../../kubernetes/client/index.ts';
+import { clusterInfoKey, withCa } from '../kubeadm-files/cluster-info.ts';
+import { controlPlaneLabels } from '../kubeadm-files/objects.ts';
 
 const mergePatch = 'application/merge-patch+json';
 const backoff = { initialMs: 100, factor: 1.2, maxMs: 250 };

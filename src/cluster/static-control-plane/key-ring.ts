@@ -3,16 +3,16 @@
 //
 // Invariant: a key is stored here before it encrypts anything.
 
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
 import {
   type EncryptionSettings,
   type Key,
   keyRingBlob,
   type Rule,
   reloadHost,
-} from '../../apiserver/encryption/rules.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+} from '../../kubernetes/apiserver/encryption/rules.ts';
 import { type ClusterConfig, controlPlaneNodes, processesOn } from '../config/config.ts';
 
 interface Stored {
@@ -94,7 +94,7 @@ export class KeyRing {
   async recover(rules: Rule[], signal: AbortSignal): Promise<void> {
     const retained = this.#stored?.keys ?? [];
     if (retained.length === 0) return;
-    const { rewriteUnreadable } = await loadModule(() => import('../../apiserver/encryption/client.ts'));
+    const { rewriteUnreadable } = await loadModule(() => import('../../kubernetes/apiserver/encryption/client.ts'));
     const endpoints = controlPlaneNodes(this.#config).map((_, i) => `http://etcd-${i + 1}:2379`);
     await rewriteUnreadable(this.#env, endpoints, { rules, retained }, signal);
   }

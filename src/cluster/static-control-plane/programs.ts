@@ -2,21 +2,21 @@
 // serves its port and relays its log until either of them ends.
 
 import type { Addon } from '../../addons/addon.ts';
-import { formatMicroTime } from '../../api/time.ts';
-import { klog } from '../../api/util/klog.ts';
-import { selfSigned } from '../../controllers/certificates/authority.ts';
-import type { ContainerHost } from '../../cri/hosted-container.ts';
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { sleep } from '../../env/clock.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import type { Env } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { randomHex } from '../../env/random.ts';
-import { componentImages } from '../../kubeadm/files/layout.ts';
-import { releases } from '../../kubeadm/files/versions.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { textResponse } from '../../lib/http/http-link.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import type { Env } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { randomHex } from '../../base/env/random.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { textResponse } from '../../base/lib/http/http-link.ts';
+import { formatMicroTime } from '../../kubernetes/api/time.ts';
+import { klog } from '../../kubernetes/api/util/klog.ts';
+import { selfSigned } from '../../kubernetes/controllers/certificates/authority.ts';
+import type { ContainerHost } from '../../kubernetes/cri/hosted-container.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
 import { type ClusterConfig, type Component, components, controlPlaneNodes } from '../config/config.ts';
+import { componentImages } from '../kubeadm-files/layout.ts';
+import { releases } from '../kubeadm-files/versions.ts';
 import { staticPodOnly } from '../processes/process.ts';
 import { type DataDirectory, idFile } from './data-directory.ts';
 import type { Endpoints } from './endpoints.ts';
@@ -69,7 +69,7 @@ async function startProgram(context: Context, component: Component, host: Contai
 }
 
 async function execEtcdctl({ env, config, files }: Context, host: ContainerHost): Promise<void> {
-  const { runInContainer } = await loadModule(() => import('../../etcdctl/container.ts'));
+  const { runInContainer } = await loadModule(() => import('../../kubernetes/etcdctl/container.ts'));
   await runInContainer(host, files(), {
     clock: env.clock,
     image: componentImages.etcd,

@@ -1,8 +1,8 @@
 // Implements Cluster.restoreControlPlane. The node's half is in control-plane-node.ts.
 
-import { encodeValue } from '../../cri/wire/calls.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import type { MemberInspection } from '../../etcd/server/inspect.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { encodeValue } from '../../kubernetes/cri/wire/calls.ts';
+import type { MemberInspection } from '../../kubernetes/etcd/server/inspect.ts';
 import type { Cluster, ProcessStatus } from '../cluster.ts';
 import { type Component, controlPlaneNodes, nodeOfProcess, processesOn } from '../config/config.ts';
 import { defaultDataDir, forcePrefix, idFile, rejoinPrefix } from './data-directory.ts';

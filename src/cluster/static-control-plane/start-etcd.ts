@@ -1,13 +1,13 @@
 // Starts a static pod's etcd member on the data that its data directory selects.
 
-import { every } from '../../env/clock.ts';
-import type { Disk } from '../../env/disk.ts';
-import type { Env } from '../../env/env.ts';
-import { heartbeatClock } from '../../env/heartbeat.ts';
-import type { EtcdMemberConfig, startEtcdMember } from '../../etcd/index.ts';
-import { membersIn, restoreBackup } from '../../etcd/server/backup.ts';
-import { activeBlob, activeInterval } from '../../etcd/server/storage.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { every } from '../../base/env/clock.ts';
+import type { Disk } from '../../base/env/disk.ts';
+import type { Env } from '../../base/env/env.ts';
+import { heartbeatClock } from '../../base/env/heartbeat.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import type { EtcdMemberConfig, startEtcdMember } from '../../kubernetes/etcd/index.ts';
+import { membersIn, restoreBackup } from '../../kubernetes/etcd/server/backup.ts';
+import { activeBlob, activeInterval } from '../../kubernetes/etcd/server/storage.ts';
 import { type DataDirectory, openDataDirectory, rejoinPrefix } from './data-directory.ts';
 
 const leaderPollMs = 200;

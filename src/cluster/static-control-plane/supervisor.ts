@@ -4,11 +4,11 @@
 // Invariant: a process is alive only while its container and its node are, and the container exits when the process
 // does.
 
-import type { ProcessIntent } from '../../env/intent.ts';
-import { killedExitCode } from '../../lib/exit-codes.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf } from '../../trace/intents.ts';
+import type { ProcessIntent } from '../../base/env/intent.ts';
+import { killedExitCode } from '../../base/lib/exit-codes.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf } from '../../base/trace/intents.ts';
 import type { Cluster, ProcessStatus } from '../cluster.ts';
 import { type Component, processesOn } from '../config/config.ts';
 import type { Launch } from '../config/plan.ts';

@@ -5,9 +5,9 @@
 // transaction has stored it, so a full disk loses nothing while the tab is open.
 
 import type { DBSchema, IDBPDatabase, IDBPTransaction } from 'idb';
-import { Connection, hasDatabase, isConnectionClosedError } from '../../env/indexeddb-connection.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { Connection, hasDatabase, isConnectionClosedError } from '../../base/env/indexeddb-connection.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
 
 /** The record type of each object store. */
 type Schema = Record<string, unknown>;

@@ -1,7 +1,7 @@
 // Opens storage for a page: finds the learner, converts what earlier releases stored, and chooses the sandbox.
 
-import { databaseNames } from '../../env/indexeddb-connection.ts';
-import { fnv1a64 } from '../../lib/encoding/checksum.ts';
+import { databaseNames } from '../../base/env/indexeddb-connection.ts';
+import { fnv1a64 } from '../../base/lib/encoding/checksum.ts';
 import { siteKey, sitePrefix } from '../browser/site.ts';
 import {
   databaseOfLearner,

@@ -1,7 +1,7 @@
 // The files in /usr/bin that stand for programs which run beside the guest. A unit starts its program only through
 // such a file, so moving, copying or linking one has the usual effect.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
 
 const programs = ['containerd', 'crictl', 'kubeadm', 'kubectl', 'kubelet'];
 const executeBits = 0o111;

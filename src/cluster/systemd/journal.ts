@@ -1,7 +1,7 @@
 // A node's journal: the newest log lines of its units since boot, in memory.
 
-import type { Clock } from '../../env/clock.ts';
-import type { Log } from '../../kubelet/config.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import type { Log } from '../../kubernetes/kubelet/config.ts';
 
 export interface JournalEntry {
   cursor: number;

@@ -1,19 +1,19 @@
 // The kubelet's kubeconfig and TLS bootstrapping. Components do not speak TLS to each other, so the address and the
 // certificates are checked here, once, and valid ones select the node's token. No request goes to the address itself.
 
-import { parseYaml } from '../../api/serializer/yaml-text.ts';
-import type { Authority } from '../../controllers/certificates/authority.ts';
-import { proofOf, userOfProof } from '../../controllers/certificates/client-proof.ts';
-import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
-import { lookUpHost } from '../../cri/pod-files.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import type { Network } from '../../env/network.ts';
-import type { KubeletOptions, Log } from '../../kubelet/config.ts';
-import { clientCertificateFile, kubeletKubeconfig } from '../../kubelet/service/files.ts';
-import { validationDates } from '../../lib/async/date-steps.ts';
-import { textOfBase64 } from '../../lib/encoding/base64.ts';
-import { messageOf, wrapError } from '../../lib/errors.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import type { Network } from '../../base/env/network.ts';
+import { validationDates } from '../../base/lib/async/date-steps.ts';
+import { textOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { messageOf, wrapError } from '../../base/lib/errors.ts';
+import { parseYaml } from '../../kubernetes/api/serializer/yaml-text.ts';
+import type { Authority } from '../../kubernetes/controllers/certificates/authority.ts';
+import { proofOf, userOfProof } from '../../kubernetes/controllers/certificates/client-proof.ts';
+import { type NodeFiles, readTextFile } from '../../kubernetes/cri/node-files.ts';
+import { lookUpHost } from '../../kubernetes/cri/pod-files.ts';
+import type { KubeletOptions, Log } from '../../kubernetes/kubelet/config.ts';
+import { clientCertificateFile, kubeletKubeconfig } from '../../kubernetes/kubelet/service/files.ts';
 import { controlPlaneNodes } from '../config/config.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { apiServerUrl } from '../config/plan.ts';

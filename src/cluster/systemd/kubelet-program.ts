@@ -1,13 +1,13 @@
 // /usr/bin/kubelet: checks its flags, configuration, credentials and runtime, then starts the kubelet.
 
-import type { Authority } from '../../controllers/certificates/authority.ts';
-import { readTextFile } from '../../cri/node-files.ts';
-import { installedVersion } from '../../kubeadm/files/versions.ts';
-import type { KubeletOptions, Log } from '../../kubelet/config.ts';
-import { loadConfiguration, optionsOf } from '../../kubelet/service/configuration.ts';
-import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubelet/service/files.ts';
-import { configurationFlags, parseFlags, parsePairs } from '../../kubelet/service/flags.ts';
-import { messageOf, wrapError } from '../../lib/errors.ts';
+import { messageOf, wrapError } from '../../base/lib/errors.ts';
+import type { Authority } from '../../kubernetes/controllers/certificates/authority.ts';
+import { readTextFile } from '../../kubernetes/cri/node-files.ts';
+import type { KubeletOptions, Log } from '../../kubernetes/kubelet/config.ts';
+import { loadConfiguration, optionsOf } from '../../kubernetes/kubelet/service/configuration.ts';
+import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../kubernetes/kubelet/service/files.ts';
+import { configurationFlags, parseFlags, parsePairs } from '../../kubernetes/kubelet/service/flags.ts';
+import { installedVersion } from '../kubeadm-files/versions.ts';
 import { connect } from './kubelet-credentials.ts';
 import type { MainProcess, ServiceHost } from './node-services.ts';
 

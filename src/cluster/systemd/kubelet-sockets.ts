@@ -1,9 +1,9 @@
 // The kubelet runs outside the guest. These sockets serve its ports there, as on a real node.
 
-import type { NodePorts } from '../../cri/node-os.ts';
-import type { Env } from '../../env/env.ts';
-import { type FetchTarget, serveFetch } from '../../lib/http/fetch-server.ts';
-import { textResponse } from '../../lib/http/http-link.ts';
+import type { Env } from '../../base/env/env.ts';
+import { type FetchTarget, serveFetch } from '../../base/lib/http/fetch-server.ts';
+import { textResponse } from '../../base/lib/http/http-link.ts';
+import type { NodePorts } from '../../kubernetes/cri/node-os.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import { kubeletHttps } from '../processes/kubelet-https.ts';
 

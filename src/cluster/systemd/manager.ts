@@ -3,10 +3,13 @@
 //   GET /units    GET /units/journal?after=CURSOR    GET /units/containerd/config?id=CONTAINER
 //   POST /units/UNIT/{start,stop,restart,reset-failed}    POST /units/daemon-reload    POST /units/restore
 
-import { type Authority, openAuthority } from '../../controllers/certificates/authority.ts';
-import { withCrypto } from '../../env/crypto.ts';
-import { defaultStaticPodPath } from '../../kubelet/config.ts';
-import { NodeNetwork } from '../../kubelet/node/node-network.ts';
+import { withCrypto } from '../../base/env/crypto.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { crc32 } from '../../base/lib/encoding/checksum.ts';
+import { bufferedResponse } from '../../base/lib/http/buffered-http.ts';
+import { type Authority, openAuthority } from '../../kubernetes/controllers/certificates/authority.ts';
+import { defaultStaticPodPath } from '../../kubernetes/kubelet/config.ts';
+import { NodeNetwork } from '../../kubernetes/kubelet/node/node-network.ts';
 import {
   caFile,
   clientCertificateFile,
@@ -14,11 +17,8 @@ import {
   kubeletConfigFiles,
   kubeletKubeconfig,
   packageFiles,
-} from '../../kubelet/service/files.ts';
-import type { NodeServicesReport } from '../../kubelet/service/report.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { crc32 } from '../../lib/encoding/checksum.ts';
-import { bufferedResponse } from '../../lib/http/buffered-http.ts';
+} from '../../kubernetes/kubelet/service/files.ts';
+import type { NodeServicesReport } from '../../kubernetes/kubelet/service/report.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import { installExecutables } from './executables.ts';
 import { formatEntry, journalCapacity } from './journal.ts';

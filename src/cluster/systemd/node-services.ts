@@ -1,14 +1,14 @@
 // Starts a node's kubelet and runtime. Until the first login, their files cannot differ from the defaults, so both
 // start directly: the files are not written, and the service manager (manager.ts) is not loaded.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { serveNode } from '../../cri/wire/server.ts';
-import type { Env, Running } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import type { Closable, Handler, Network } from '../../env/network.ts';
-import { type KubeletOptions, kubeletVersion, type Log } from '../../kubelet/config.ts';
-import { startKubelet } from '../../kubelet/index.ts';
-import { stoppedKubeletHandler } from '../../kubelet/server/server.ts';
+import type { Env, Running } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import type { Closable, Handler, Network } from '../../base/env/network.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
+import { serveNode } from '../../kubernetes/cri/wire/server.ts';
+import { type KubeletOptions, kubeletVersion, type Log } from '../../kubernetes/kubelet/config.ts';
+import { startKubelet } from '../../kubernetes/kubelet/index.ts';
+import { stoppedKubeletHandler } from '../../kubernetes/kubelet/server/server.ts';
 import { advertiseAddress } from '../config/pki.ts';
 import type { ClusterPlan } from '../config/plan.ts';
 import { Journal } from './journal.ts';

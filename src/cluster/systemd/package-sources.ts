@@ -1,8 +1,8 @@
 // The per-minor package repositories that a node's sources list. Nothing is fetched: `releases` is their content.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { initialVersion, minorOf, releases } from '../../kubeadm/files/versions.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
 import type { ClusterConfig } from '../config/config.ts';
+import { initialVersion, minorOf, releases } from '../kubeadm-files/versions.ts';
 import { repositoryOf } from './packages.ts';
 
 /** Exists once `apt update` has read the repository. */

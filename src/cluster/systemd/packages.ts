@@ -1,8 +1,8 @@
 // The files of apt and dpkg on a machine of a kubeadm-style cluster. They describe only the Kubernetes packages.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { dpkgStatusFile, initialVersion, installedPackage, minorOf } from '../../kubeadm/files/versions.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
 import type { ClusterConfig } from '../config/config.ts';
+import { dpkgStatusFile, initialVersion, installedPackage, minorOf } from '../kubeadm-files/versions.ts';
 
 const packageNames = ['kubeadm', 'kubectl', 'kubelet'];
 export const sourcesFile = '/etc/apt/sources.list.d/kubernetes.list';

@@ -1,7 +1,7 @@
 // The CRI socket that containerd.service provides. While it is closed, calls fail and containers keep running.
 
-import { type ContainerRuntime, RuntimeError } from '../../cri/runtime.ts';
-import { dialError, runtimeEndpoint } from '../../kubelet/service/files.ts';
+import { type ContainerRuntime, RuntimeError } from '../../kubernetes/cri/runtime.ts';
+import { dialError, runtimeEndpoint } from '../../kubernetes/kubelet/service/files.ts';
 
 const loggedCalls = new Map<string | symbol, string>([
   ['pullImage', 'PullImage'],

@@ -1,11 +1,11 @@
 // Compares what a node's services run with the files from which they would start next.
 
-import type { NodeFiles } from '../../cri/node-files.ts';
-import { installedVersion } from '../../kubeadm/files/versions.ts';
-import { leavesOf, loadConfiguration } from '../../kubelet/service/configuration.ts';
-import { parseFlags } from '../../kubelet/service/flags.ts';
-import type { NodeServicesReport, PendingChange, ServiceReport } from '../../kubelet/service/report.ts';
-import { attempt, messageOf } from '../../lib/errors.ts';
+import { attempt, messageOf } from '../../base/lib/errors.ts';
+import type { NodeFiles } from '../../kubernetes/cri/node-files.ts';
+import { leavesOf, loadConfiguration } from '../../kubernetes/kubelet/service/configuration.ts';
+import { parseFlags } from '../../kubernetes/kubelet/service/flags.ts';
+import type { NodeServicesReport, PendingChange, ServiceReport } from '../../kubernetes/kubelet/service/report.ts';
+import { installedVersion } from '../kubeadm-files/versions.ts';
 import type { ServiceHost } from './node-services.ts';
 import type { Unit } from './unit.ts';
 import { commandLine, listUnitPaths, readUnitFiles, type UnitFile, wantsLink } from './unit-file.ts';

@@ -1,7 +1,7 @@
 // Reads unit files and their drop-ins, and expands ExecStart. See systemd.unit(5), systemd.service(5), systemd.exec(5).
 
-import { type NodeFiles, readTextFile } from '../../cri/node-files.ts';
-import { basename, dirname } from '../../files/path.ts';
+import { basename, dirname } from '../../base/files/path.ts';
+import { type NodeFiles, readTextFile } from '../../kubernetes/cri/node-files.ts';
 
 export const adminUnitDirectory = '/etc/systemd/system';
 /** The directories of unit files, in order of increasing precedence. */

@@ -1,8 +1,8 @@
 // A service of Type=simple: starting succeeds even if the program exits at once, and Restart= then starts it again.
 
-import type { Cancel } from '../../env/clock.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { parseDuration } from '../../lib/go-duration.ts';
+import type { Cancel } from '../../base/env/clock.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { parseDuration } from '../../base/lib/go-duration.ts';
 import { execError } from './executables.ts';
 import type { MainProcess, ServiceHost } from './node-services.ts';
 import { commandLine, parseUnit, type UnitFile } from './unit-file.ts';

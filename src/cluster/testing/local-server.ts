@@ -1,8 +1,8 @@
 // A fake local server for unit tests, which accepts every page.
 
-import type { Handler } from '../../env/network.ts';
-import { HttpServerLink } from '../../lib/http/http-link.ts';
-import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
+import type { Handler } from '../../base/env/network.ts';
+import { HttpServerLink } from '../../base/lib/http/http-link.ts';
+import { type Socket, SocketLink } from '../../base/lib/http/socket-link.ts';
 
 /** A replacement for the global WebSocket class. */
 export function socketTo(handler: Handler): new (url: string) => EventTarget {

@@ -1,9 +1,9 @@
 // A whole cluster in virtual time, shared by the tests of one file.
 
 import { afterAll, beforeAll } from 'vitest';
-import { type Call, callOver } from '../../api/testing/call.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
 import { createClusterReader } from '../../explain/create-reader.ts';
+import { type Call, callOver } from '../../kubernetes/api/testing/call.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../config/config.ts';
 import { faultStateOf } from '../fault-state.ts';
 import { startSimulatedCluster } from '../in-process/in-process-cluster.ts';

@@ -1,11 +1,11 @@
 // Test fixture: serves a cluster with control, and attaches viewers to it over sockets in memory.
 
 import { onTestFinished } from 'vitest';
-import type { Clock } from '../../env/clock.ts';
-import { realClock } from '../../env/scaled-clock.ts';
-import { HttpServerLink } from '../../lib/http/http-link.ts';
-import { type Socket, SocketLink } from '../../lib/http/socket-link.ts';
-import { poll } from '../../lib/testing/poll.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
+import { HttpServerLink } from '../../base/lib/http/http-link.ts';
+import { type Socket, SocketLink } from '../../base/lib/http/socket-link.ts';
+import { poll } from '../../base/lib/testing/poll.ts';
 import type { Cluster } from '../cluster.ts';
 import { ClusterControl } from '../link/cluster-control.ts';
 import { LinkedCluster } from '../link/linked-cluster.ts';

@@ -1,5 +1,8 @@
 // Implements the `Context` of drydock.ts with the client that the built-in controllers use.
 
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import type { Json } from '../../base/env/env.ts';
+import type { ControllerIntent } from '../../base/env/intent.ts';
 import {
   type EventRecorder,
   ignoreNotFound,
@@ -10,10 +13,7 @@ import {
   type Resource,
   type RestClient,
   referenceTo,
-} from '../../client/index.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import type { Json } from '../../env/env.ts';
-import type { ControllerIntent } from '../../env/intent.ts';
+} from '../../kubernetes/client/index.ts';
 import type { Context, KubeObject, Metadata } from './drydock.ts';
 import type { Kinds } from './kinds.ts';
 

@@ -1,6 +1,11 @@
 // Runs a user's controller like a built-in one, with informers, a work queue, backoff and gates. Upstream:
 // controller-runtime's Builder (For, Owns) and Reconciler.
 
+import { sleep } from '../../base/env/clock.ts';
+import type { Env } from '../../base/env/env.ts';
+import type { Cause } from '../../base/env/trace.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import {
   causeOf,
   type DiscoveredResource,
@@ -14,12 +19,7 @@ import {
   type RestClient,
   splitKey,
   WorkQueue,
-} from '../../client/index.ts';
-import { sleep } from '../../env/clock.ts';
-import type { Env } from '../../env/env.ts';
-import type { Cause } from '../../env/trace.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
+} from '../../kubernetes/client/index.ts';
 import { contextFor, contextPerCall } from './context.ts';
 import type { ControllerOptions, KubeObject } from './drydock.ts';
 import { findKind, Kinds } from './kinds.ts';

@@ -1,13 +1,13 @@
 // A program's extender, called by the scheduler's own client over a simulated network.
 
 import { expect, test } from 'vitest';
-import { RestClient } from '../../client/index.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
-import { readSchedulerConfiguration } from '../../scheduler/config/read.ts';
-import { CycleState } from '../../scheduler/framework/types.ts';
-import { Extenders } from '../../scheduler/scheduling/extenders.ts';
-import { cycleRecord } from '../../scheduler/scheduling/record.ts';
-import { newFixture, node, pod } from '../../scheduler/testing/fixture.ts';
+import { Simulation } from '../../base/env/simulated/simulation.ts';
+import { RestClient } from '../../kubernetes/client/index.ts';
+import { readSchedulerConfiguration } from '../../kubernetes/scheduler/config/read.ts';
+import { CycleState } from '../../kubernetes/scheduler/framework/types.ts';
+import { Extenders } from '../../kubernetes/scheduler/scheduling/extenders.ts';
+import { cycleRecord } from '../../kubernetes/scheduler/scheduling/record.ts';
+import { newFixture, node, pod } from '../../kubernetes/scheduler/testing/fixture.ts';
 import type { ExtenderOptions } from './drydock.ts';
 import { startProgram } from './program.ts';
 

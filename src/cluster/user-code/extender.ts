@@ -2,8 +2,8 @@
 //
 // Invariant: an exception or an invalid result fails the whole request, so the scheduler never acts on a partial one.
 
-import { messageOf } from '../../lib/errors.ts';
-import { localExtenderHost, localExtenderUrl } from '../../scheduler/config/local-extender.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { localExtenderHost, localExtenderUrl } from '../../kubernetes/scheduler/config/local-extender.ts';
 import { asText } from './context.ts';
 import type { ControllerDependencies } from './controller.ts';
 import type { ExtenderOptions, KubeObject } from './drydock.ts';

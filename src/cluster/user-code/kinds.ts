@@ -1,6 +1,11 @@
 // Resolves names such as "Pod", "pods", "po" and "deployments.apps". An unknown name repeats discovery, to find new CRDs.
 
-import { type DiscoveredResource, discoverResources, groupResource, type RestClient } from '../../client/index.ts';
+import {
+  type DiscoveredResource,
+  discoverResources,
+  groupResource,
+  type RestClient,
+} from '../../kubernetes/client/index.ts';
 
 /** The resource for a name, if any. The core and apps groups take precedence. */
 export function findKind(resources: readonly DiscoveredResource[], name: string): DiscoveredResource | undefined {

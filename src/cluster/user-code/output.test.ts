@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../env/simulated/simulation.ts';
+import { Simulation } from '../../base/env/simulated/simulation.ts';
 import { batchOutput, maxLines } from './output.ts';
 
 test('a flood of output becomes its first line and a batch of its last ones, shortened', async () => {

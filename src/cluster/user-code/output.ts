@@ -1,6 +1,6 @@
 // Bounds and batches a program's output, so that printing in a loop cannot flood the page.
 
-import type { Cancel, Clock } from '../../env/clock.ts';
+import type { Cancel, Clock } from '../../base/env/clock.ts';
 
 /** The page shows this many of the last lines. */
 export const maxLines = 500;

@@ -3,9 +3,9 @@
 // Invariant: with `leaderElect`, a controller or scheduler is active only while it holds the Lease of its name in
 // kube-system.
 
-import { newEventRecorder, RestClient, runLeaderElection } from '../../client/index.ts';
-import type { Env, Running } from '../../env/env.ts';
-import { messageOf } from '../../lib/errors.ts';
+import type { Env, Running } from '../../base/env/env.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { newEventRecorder, RestClient, runLeaderElection } from '../../kubernetes/client/index.ts';
 import { runController } from './controller.ts';
 import type { ControllerOptions, ExtenderOptions, SchedulerOptions } from './drydock.ts';
 import { serveExtender } from './extender.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
-import type { Running } from '../../env/env.ts';
+import type { Running } from '../../base/env/env.ts';
 import { adminUser, apiServerUrl, tokenOf } from '../config/plan.ts';
 import { singleControlPlane, useSimulatedCluster } from '../testing/simulated-cluster.ts';
 import { runProgram } from './run-program.ts';

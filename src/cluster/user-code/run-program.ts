@@ -2,11 +2,11 @@
 //
 // Invariant: once a program has failed, its unsent calls are dropped, and it prints nothing more.
 
-import { ApiError } from '../../api/status.ts';
-import { type Clock, every } from '../../env/clock.ts';
-import type { Env, Running } from '../../env/env.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { type Clock, every } from '../../base/env/clock.ts';
+import type { Env, Running } from '../../base/env/env.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { ApiError } from '../../kubernetes/api/status.ts';
 import { libraryFor, type ProgramOptions, type Registration, startProgram } from './program.ts';
 import { compile, loadEngine } from './sandbox/engine.ts';
 import { failureOf, maxErrorLength, ProgramError } from './sandbox/errors.ts';

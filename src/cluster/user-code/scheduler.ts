@@ -2,8 +2,12 @@
 //
 // Invariant: a pod that was just bound counts on its node before the informer sees the binding.
 
-import type { Node, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
+import { rfc3339 } from '../../base/env/clock.ts';
+import type { TraceContext } from '../../base/env/trace.ts';
+import { type CycleRecord, listRejections, listScores } from '../../base/env/trace-payloads/scheduling.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import {
   InformerFactory,
   keyOf,
@@ -13,11 +17,7 @@ import {
   pods,
   referenceTo,
   WorkQueue,
-} from '../../client/index.ts';
-import { rfc3339 } from '../../env/clock.ts';
-import type { TraceContext } from '../../env/trace.ts';
-import { type CycleRecord, listRejections, listScores } from '../../env/trace-payloads/scheduling.ts';
-import { messageOf } from '../../lib/errors.ts';
+} from '../../kubernetes/client/index.ts';
 import { type ControllerDependencies, errorPrinter } from './controller.ts';
 import type { KubeObject, SchedulerOptions } from './drydock.ts';
 

@@ -1,9 +1,9 @@
 // User code on a full simulated cluster.
 
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import type { Running } from '../../env/env.ts';
-import { isDecision } from '../../trace/decisions.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
+import type { Running } from '../../base/env/env.ts';
+import { isDecision } from '../../base/trace/decisions.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
 import { useSimulatedCluster } from '../testing/simulated-cluster.ts';
 import type { ControllerOptions, SchedulerOptions } from './drydock.ts';
 import { type Registration, startProgram } from './program.ts';

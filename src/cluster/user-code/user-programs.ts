@@ -3,9 +3,9 @@
 // Invariants: nothing starts automatically; a stopped program holds no port of the cluster.
 
 import * as Comlink from 'comlink';
-import { type Cancel, type Clock, timeoutSignal } from '../../env/clock.ts';
-import type { WorkerInit } from '../../env/worker/control.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { type Cancel, type Clock, timeoutSignal } from '../../base/env/clock.ts';
+import type { WorkerInit } from '../../base/env/worker/control.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { UserProgram, UserPrograms } from '../cluster.ts';
 import { maxLines } from './output.ts';
 import type { ProgramEvents, UserCodeWorker } from './worker.ts';

@@ -1,10 +1,10 @@
 // The worker of a user program. Only the sandbox runs the program's code: the worker lets its host end it at any time.
 
 import * as Comlink from 'comlink';
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import type { WorkerInit } from '../../env/worker/control.ts';
-import { createWorkerEnv } from '../../env/worker/worker-env.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import type { WorkerInit } from '../../base/env/worker/control.ts';
+import { createWorkerEnv } from '../../base/env/worker/worker-env.ts';
 import { batchOutput } from './output.ts';
 import { runProgram } from './run-program.ts';
 

@@ -1,7 +1,7 @@
 // What the diagnoses of add-ons share: their own Deployments, missing TLS Secrets, and suggested commands.
 
-import type { Deployment } from '../../api/generated/types.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Deployment } from '../../kubernetes/api/generated/types.ts';
 import { type Cause, type CauseType, defineCauses, type Words } from '../causes/cause.ts';
 import { patchOf } from '../causes/edit.ts';
 import { causeIn, stuckOn } from '../causes/ranking.ts';

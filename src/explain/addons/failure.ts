@@ -1,7 +1,7 @@
 // Reports an add-on that could not be installed or removed. There may be no terminal command to show that error.
 
 import { addons } from '../../addons/registry.ts';
-import { addonStatusOf } from '../../api/addon-state.ts';
+import { addonStatusOf } from '../../kubernetes/api/addon-state.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';
 import { record } from '../observation.ts';

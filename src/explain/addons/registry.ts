@@ -2,9 +2,9 @@
 
 import { proxyPorts } from '../../addons/istio/api/names.ts';
 import { proxyTypeOf } from '../../addons/istio/api/workloads.ts';
-import { addonSpecOf } from '../../api/addon-state.ts';
-import type { Pod, Probe, Service } from '../../api/generated/types.ts';
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { addonSpecOf } from '../../kubernetes/api/addon-state.ts';
+import type { Pod, Probe, Service } from '../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../causes/cause.ts';
 import type { ClusterReader, KubeObject } from '../cluster-reader.ts';
 import type { PacketLoss } from '../diagnose/network/packet-loss.ts';

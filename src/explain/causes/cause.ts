@@ -1,6 +1,6 @@
 // The one model of a cause, for `why`, the page and `whatif`. A cause is plain data. Its words belong to its type.
 
-import type { Json } from '../../env/env.ts';
+import type { Json } from '../../base/env/env.ts';
 import type { Fix, ObjectKey } from '../explanation.ts';
 import type { Observation } from '../observation.ts';
 import type { Edit } from './edit.ts';

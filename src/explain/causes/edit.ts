@@ -1,8 +1,8 @@
 // An edit that corrects a cause, as plain data.
 
-import { splitKind } from '../../api/qualified-kind.ts';
-import type { Json } from '../../env/env.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import type { Json } from '../../base/env/env.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { namespaceFlag, type ObjectKey } from '../explanation.ts';
 
 export type Change =

@@ -1,6 +1,6 @@
 // The one ranking of causes, which decides the headline of a diagnosis. An inference is never the headline.
 
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
 import type { Explanation, ObjectKey } from '../explanation.ts';
 import type { Observation } from '../observation.ts';
 import { type Cause, type CauseFields, causedBy, chainOf, hasAdvice } from './cause.ts';

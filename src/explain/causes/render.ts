@@ -1,6 +1,6 @@
 // Turns causes into words. It runs once, at the edge: rules pass each other only data.
 
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import { code, type Explanation, type Fix, joinSentences } from '../explanation.ts';
 import { type Cause, chainOf, wordsOf } from './cause.ts';
 import { commandOf } from './edit.ts';

@@ -1,6 +1,6 @@
 // The causes for which a PodDisruptionBudget allows no eviction.
 
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { type CauseFields, defineCauses } from '../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey } from '../explanation.ts';
 

@@ -1,6 +1,6 @@
 // Reads the conditions in an object's status, also as evidence.
 
-import { findCondition } from '../../client/conditions.ts';
+import { findCondition } from '../../kubernetes/client/conditions.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 import { type FieldObservation, field } from '../observation.ts';
 

@@ -1,9 +1,9 @@
 // Finds pods that still use an old version of a ConfigMap or Secret. Environment variables and subPath mounts are read
 // once at container start; other mounted files are updated within a minute.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { rfc3339 } from '../../env/clock.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { rfc3339 } from '../../base/env/clock.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { stuckOn } from '../causes/ranking.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';

@@ -1,6 +1,6 @@
 // Diagnoses cluster-wide problems: an outage of the control plane, or a component that was never set up.
 
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
 import type { Cause } from '../causes/cause.ts';
 import { stuckOn } from '../causes/ranking.ts';
 import type { ClusterReader, Process } from '../cluster-reader.ts';

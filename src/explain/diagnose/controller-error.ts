@@ -1,9 +1,9 @@
 // The error that a controller currently reports about an object of any kind, in a condition or a Warning Event.
 // It outranks general explanations, and a more specific cause continues it.
 
-import type { CoreV1Event } from '../../api/generated/types.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
 import { type Cause, chainOf, defineCauses } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, type KubeObject, keyOf, timeOfEvent } from '../cluster-reader.ts';

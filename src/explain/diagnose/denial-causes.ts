@@ -1,6 +1,6 @@
 // The causes for which RBAC denies a request.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { code, type Fix, formatList, namespaceFlag, type ObjectKey } from '../explanation.ts';
 

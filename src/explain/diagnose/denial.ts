@@ -1,7 +1,7 @@
 // Explains RBAC's denial of a request, whether a command or a pod sent it: what each of the user's bindings lacks.
 
-import type { Pod, PolicyRule, Role, RoleBinding } from '../../api/generated/types.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Pod, PolicyRule, Role, RoleBinding } from '../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../causes/cause.ts';
 import { ranked } from '../causes/ranking.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';

@@ -1,5 +1,6 @@
 // The entry point for diagnosing any object. Used by the inspector, the warning banner and the `why` command.
 
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import type {
   CronJob,
   DaemonSet,
@@ -18,8 +19,7 @@ import type {
   Service,
   StatefulSet,
   V2HorizontalPodAutoscaler,
-} from '../../api/generated/types.ts';
-import { splitKind } from '../../api/qualified-kind.ts';
+} from '../../kubernetes/api/generated/types.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import { extendCause, ranked } from '../causes/ranking.ts';
 import { type Concluded, conclude, describeCause } from '../causes/render.ts';

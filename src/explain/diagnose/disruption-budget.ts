@@ -1,12 +1,12 @@
 // Diagnoses a PodDisruptionBudget: whether it allows an eviction, and what an eviction waits for if not.
 
-import type { Pod, PodDisruptionBudget } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { formatLabelSelector } from '../../api/selection/labels.ts';
-import { matches } from '../../api/selection/requirement.ts';
-import { getControllerOf } from '../../client/controller/owner-references.ts';
-import { needsScale } from '../../controllers/disruption/budget-status.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Pod, PodDisruptionBudget } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { formatLabelSelector } from '../../kubernetes/api/selection/labels.ts';
+import { matches } from '../../kubernetes/api/selection/requirement.ts';
+import { getControllerOf } from '../../kubernetes/client/controller/owner-references.ts';
+import { needsScale } from '../../kubernetes/controllers/disruption/budget-status.ts';
 import { patchOf } from '../causes/edit.ts';
 import { causeIn } from '../causes/ranking.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';

@@ -1,7 +1,7 @@
 // Why the cluster did not accept the bootstrap token or CA hash of `kubeadm join`.
 
-import type { Secret } from '../../api/generated/types.ts';
-import { expirationOf, usableToken } from '../../api/helpers/bootstrap-token.ts';
+import type { Secret } from '../../kubernetes/api/generated/types.ts';
+import { expirationOf, usableToken } from '../../kubernetes/api/helpers/bootstrap-token.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import { formatDuration, joinSentences } from '../explanation.ts';
 import { record } from '../observation.ts';

@@ -1,7 +1,7 @@
 // The causes on a node: its conditions, its systemd services, and the versions of its packages.
 
-import { pluralize } from '../../lib/pluralize.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { code, formatList, type ObjectKey, sentence } from '../explanation.ts';
 

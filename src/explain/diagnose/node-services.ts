@@ -1,6 +1,6 @@
 // Checks a node's systemd services: those that do not run, and what is edited but not yet running.
 
-import type { NodeServicesReport, PendingChange, ServiceReport } from '../../kubelet/service/report.ts';
+import type { NodeServicesReport, PendingChange, ServiceReport } from '../../kubernetes/kubelet/service/report.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { Explanation } from '../explanation.ts';

@@ -1,9 +1,9 @@
 // Diagnoses a node that is NotReady or unschedulable, or has changes that are not in effect yet. The rules in
 // faults/ find a node that is stopped, frozen or cut off.
 
-import type { Node, NodeCondition, Pod } from '../../api/generated/types.ts';
-import type { NodeServicesReport } from '../../kubelet/service/report.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Node, NodeCondition, Pod } from '../../kubernetes/api/generated/types.ts';
+import type { NodeServicesReport } from '../../kubernetes/kubelet/service/report.ts';
 import type { Cause } from '../causes/cause.ts';
 import { ranked, stuckOn, withFindings } from '../causes/ranking.ts';
 import { type ClusterReader, keyOf, type Process } from '../cluster-reader.ts';

@@ -1,6 +1,6 @@
 // Causes in the life of any object, and of volumes.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey, sentence } from '../explanation.ts';
 

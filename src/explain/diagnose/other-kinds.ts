@@ -1,7 +1,7 @@
 // Diagnoses Namespaces and PersistentVolumes.
 
-import type { Namespace, PersistentVolume } from '../../api/generated/types.ts';
-import { resources } from '../../api/resources.ts';
+import type { Namespace, PersistentVolume } from '../../kubernetes/api/generated/types.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
 import type { Cause } from '../causes/cause.ts';
 import { patchOf } from '../causes/edit.ts';
 import { causeIn, stuckOn } from '../causes/ranking.ts';

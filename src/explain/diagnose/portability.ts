@@ -1,7 +1,7 @@
 // Repeats the Events about what works here, but would not on a real cluster.
 
-import type { CoreV1Event, Pod, Service } from '../../api/generated/types.ts';
-import { portabilityReason } from '../../api/portability.ts';
+import type { CoreV1Event, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { type Cause, defineCauses } from '../causes/cause.ts';
 import { type ClusterReader, eventsAbout, type KubeObject, keyOf, timeOfEvent } from '../cluster-reader.ts';
 import type { Subject } from '../evidence/evidence.ts';

@@ -1,7 +1,7 @@
 // Mistakes in roles and bindings that the API server accepts silently.
 
-import type { Role, RoleBinding } from '../../api/generated/types.ts';
-import { resources as builtIn } from '../../api/resources.ts';
+import type { Role, RoleBinding } from '../../kubernetes/api/generated/types.ts';
+import { resources as builtIn } from '../../kubernetes/api/resources.ts';
 import type { Cause } from '../causes/cause.ts';
 import { stuckOn } from '../causes/ranking.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';

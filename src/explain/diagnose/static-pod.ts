@@ -1,8 +1,8 @@
 // Why a control-plane component's static pod is not running. It reads the node itself, so it needs no API server.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { parseYaml } from '../../api/serializer/yaml-text.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { parseYaml } from '../../kubernetes/api/serializer/yaml-text.ts';
 import { type Cause, causedBy } from '../causes/cause.ts';
 import type { ClusterReader, Process, StaticPodHost } from '../cluster-reader.ts';
 import { record } from '../observation.ts';

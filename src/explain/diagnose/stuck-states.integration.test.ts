@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { CoreV1Event } from '../../api/generated/types.ts';
-import { findKind } from '../../api/resources.ts';
 import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
+import { findKind } from '../../kubernetes/api/resources.ts';
 import { createClusterReader } from '../create-reader.ts';
 import { summarizeEvents } from '../narrate/event-summaries.ts';
 import { stuckStates } from '../testing/stuck-states.ts';

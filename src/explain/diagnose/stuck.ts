@@ -1,8 +1,8 @@
 // Finds the most important problem in the cluster that has lasted long enough to report unprompted.
 
-import type { Deployment, Node, Pod, Service } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import type { Deployment, Node, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { explainAddonFailure } from '../addons/failure.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import { chainOf } from '../causes/cause.ts';

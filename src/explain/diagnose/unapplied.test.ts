@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { notableLines } from '../../cri/inspection.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { notableLines } from '../../kubernetes/cri/inspection.ts';
 import { missedRule } from '../addons/proxies/missed-rules.ts';
 import { conclude } from '../causes/render.ts';
 import type { ProxiedRequest } from '../evidence/proxied-request.ts';

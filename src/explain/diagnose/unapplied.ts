@@ -1,7 +1,7 @@
 // Finds changes that have had no effect on healthy pods: a newer image, configuration or template, or a policy that
 // misses them. Every object that stands for those pods, and every request that reaches them, reports the same.
 
-import type { NetworkPolicy, Pod } from '../../api/generated/types.ts';
+import type { NetworkPolicy, Pod } from '../../kubernetes/api/generated/types.ts';
 import { causesWithAddons } from '../addons/registry.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';

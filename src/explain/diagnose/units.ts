@@ -1,7 +1,7 @@
 // Quantities that are valid but almost certainly in the wrong unit. The check goes by field name, so it covers pods,
 // templates, volumes, quotas, LimitRanges and HPAs.
 
-import { quantityMilliValue, tryParseQuantity } from '../../api/quantity.ts';
+import { quantityMilliValue, tryParseQuantity } from '../../kubernetes/api/quantity.ts';
 import type { Cause } from '../causes/cause.ts';
 import { defineCauses } from '../causes/cause.ts';
 import type { KubeObject } from '../cluster-reader.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeServicesReport } from '../../kubelet/service/report.ts';
+import type { NodeServicesReport } from '../../kubernetes/kubelet/service/report.ts';
 import { fakeCluster, object, pod } from '../testing/fake-cluster.ts';
 import { explain } from './diagnose.ts';
 

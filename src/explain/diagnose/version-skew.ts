@@ -1,9 +1,9 @@
 // Compares the versions of a node's kubelet and packages with those of the control plane.
 
-import { isDockerNode } from '../../api/docker-nodes.ts';
-import type { Node, Pod } from '../../api/generated/types.ts';
-import { compareReleases } from '../../api/util/compare-releases.ts';
-import type { NodeServicesReport } from '../../kubelet/service/report.ts';
+import { isDockerNode } from '../../kubernetes/api/docker-nodes.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { compareReleases } from '../../kubernetes/api/util/compare-releases.ts';
+import type { NodeServicesReport } from '../../kubernetes/kubelet/service/report.ts';
 import { keyOf } from '../cluster-reader.ts';
 import { field } from '../observation.ts';
 import type { Rule } from '../rules/rule.ts';

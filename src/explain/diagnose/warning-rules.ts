@@ -1,6 +1,6 @@
 // Which objects each check of pods, policies and storage applies to.
 
-import type { Service } from '../../api/generated/types.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import { describeCause } from '../causes/render.ts';
 import { keyOf, newest, podsOf } from '../cluster-reader.ts';
 import type { DiagnosedObject } from '../evidence/evidence.ts';

@@ -1,6 +1,6 @@
 // Adds to an object's diagnosis what its status does not show.
 
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import type { Cause } from '../causes/cause.ts';
 import { isPartOf, ranked, withFindings } from '../causes/ranking.ts';

@@ -1,6 +1,6 @@
 // Explains a failed build from its output, which has the format of BuildKit's plain progress.
 
-import { joinPath } from '../../files/path.ts';
+import { joinPath } from '../../base/files/path.ts';
 import { fileCauses } from '../diagnose/containers/file-causes.ts';
 import { processCauses } from '../diagnose/containers/process-causes.ts';
 import { isExecDenied, missingCommand } from '../diagnose/containers/runtime-error.ts';

@@ -1,13 +1,13 @@
 // How a container differs from the one that it replaced, and from what its sources and Compose files say now.
 
+import { cleanPath, isWithin } from '../../base/files/path.ts';
 import {
   type ContainerOptions,
   type ContainerRecord,
   isTerminalMount,
   repositoryOf,
   shortId,
-} from '../../dockerd/api.ts';
-import { cleanPath, isWithin } from '../../files/path.ts';
+} from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { editedSource } from '../diagnose/pods/build-sources.ts';
 import { type ChangeObservation, record } from '../observation.ts';

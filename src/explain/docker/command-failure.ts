@@ -1,7 +1,7 @@
 // Explains a failed docker, podman or Compose command by the container or the build that it was about.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
-import { absolute } from '../../files/path.ts';
+import { absolute } from '../../base/files/path.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import { errorsInLog } from '../diagnose/containers/log-errors.ts';
 import { missingExecutable } from '../diagnose/containers/runtime-error.ts';
 import { type Observation, record } from '../observation.ts';

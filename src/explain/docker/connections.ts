@@ -1,8 +1,8 @@
 // Why a container cannot connect to an address, and which containers it talks to.
 
-import { isIp } from '../../api/names.ts';
-import { type ContainerRecord, defaultGateway } from '../../dockerd/api.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { isIp } from '../../kubernetes/api/names.ts';
+import { type ContainerRecord, defaultGateway } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { destinationIn } from '../diagnose/containers/error-lines.ts';
 import type { Destination } from '../diagnose/containers/view.ts';

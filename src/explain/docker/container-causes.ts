@@ -1,6 +1,6 @@
 // The causes in the state, settings, image and build of containers outside Kubernetes.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import type { OnPlatform } from '../diagnose/containers/wording.ts';
 import { code, formatDuration, formatList, joinSentences, type ObjectKey } from '../explanation.ts';

@@ -1,8 +1,8 @@
 // Diagnoses a container outside Kubernetes, by its state. The results are not concluded.
 
-import type { ContainerExit, ContainerRecord } from '../../dockerd/api.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { ContainerExit, ContainerRecord } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causedBy, chainOf } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';

@@ -1,6 +1,6 @@
 // Finds the container that a user names.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import { formatList, nearName } from '../explanation.ts';
 import { record } from '../observation.ts';
 import type { DockerReader } from './reader.ts';

@@ -1,7 +1,7 @@
 // Why a container's health check fails.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
-import { healthSettings } from '../../dockerd/health.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
+import { healthSettings } from '../../nodes/dockerd/health.ts';
 import type { Cause } from '../causes/cause.ts';
 import { innermost, missingCommand } from '../diagnose/containers/runtime-error.ts';
 import { code, type Explanation } from '../explanation.ts';

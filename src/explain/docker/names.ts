@@ -1,8 +1,8 @@
 // Why a container cannot resolve a name. Docker resolves only the running containers on a shared user-defined network.
 
-import { isIp } from '../../api/names.ts';
-import { type ContainerRecord, isPredefined, repositoryOf, shortId } from '../../dockerd/api.ts';
-import { addressesOf } from '../../dockerd/names.ts';
+import { isIp } from '../../kubernetes/api/names.ts';
+import { type ContainerRecord, isPredefined, repositoryOf, shortId } from '../../nodes/dockerd/api.ts';
+import { addressesOf } from '../../nodes/dockerd/names.ts';
 import type { Cause } from '../causes/cause.ts';
 import { nearName } from '../explanation.ts';
 import { locatedAt } from '../observation.ts';

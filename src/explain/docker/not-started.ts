@@ -1,6 +1,6 @@
 // Why a container, or a Compose service, has not been started.
 
-import { type ContainerRecord, isActive } from '../../dockerd/api.ts';
+import { type ContainerRecord, isActive } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { code, type Explanation } from '../explanation.ts';
 import { field, locatedAt } from '../observation.ts';

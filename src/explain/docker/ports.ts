@@ -1,9 +1,9 @@
 // Compares the port that a connection was sent to with the container's state and sockets. curl's hints use it too, so
 // it reads no logs.
 
-import type { SocketAddress } from '../../cri/inspection.ts';
-import { type Activity, type ContainerRecord, commandOf } from '../../dockerd/api.ts';
-import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
+import { elapsedSince, type Instant } from '../../base/lib/async/date-steps.ts';
+import type { SocketAddress } from '../../kubernetes/cri/inspection.ts';
+import { type Activity, type ContainerRecord, commandOf } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { bindFlag, type Instead, isClientSocket, isLoopback, portCauses } from '../diagnose/network/port-causes.ts';
 import { listening, locatedAt } from '../observation.ts';

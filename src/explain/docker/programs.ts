@@ -1,6 +1,6 @@
 // A program that a health check or `docker exec` did not find in a container.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { fileCauses } from '../diagnose/containers/file-causes.ts';
 import { argvCauses, processCauses } from '../diagnose/containers/process-causes.ts';

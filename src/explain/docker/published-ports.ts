@@ -1,7 +1,7 @@
 // Checks the mappings from ports of localhost to containers' ports. curl's hints use it too, so it reads no logs.
 
-import type { Activity, ContainerRecord, PublishedPort } from '../../dockerd/api.ts';
-import { elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
+import { elapsedSince, type Instant } from '../../base/lib/async/date-steps.ts';
+import type { Activity, ContainerRecord, PublishedPort } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causedBy } from '../causes/cause.ts';
 import { locatedAt } from '../observation.ts';

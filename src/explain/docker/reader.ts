@@ -1,6 +1,7 @@
 // The inputs of a diagnosis of containers outside Kubernetes. None of them needs the API server.
 
-import type { ContainerInspection, ImageFiles } from '../../cri/inspection.ts';
+import type { Instant } from '../../base/lib/async/date-steps.ts';
+import type { ContainerInspection, ImageFiles } from '../../kubernetes/cri/inspection.ts';
 import type {
   Activity,
   Connections,
@@ -9,8 +10,7 @@ import type {
   ImageRecord,
   MountOptions,
   VolumeRecord,
-} from '../../dockerd/api.ts';
-import type { Instant } from '../../lib/async/date-steps.ts';
+} from '../../nodes/dockerd/api.ts';
 import type { LogLine } from '../observation.ts';
 import type { DockerSubjects, Rule, Rules } from '../rules/rule.ts';
 

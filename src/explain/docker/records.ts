@@ -1,7 +1,7 @@
 // Reads a container's record, and cites it with the field names of `docker inspect`.
 
-import { type ContainerRecord, isPredefined, type MountOptions, stateOf } from '../../dockerd/api.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import { type ContainerRecord, isPredefined, type MountOptions, stateOf } from '../../nodes/dockerd/api.ts';
 import type { Platform } from '../diagnose/containers/wording.ts';
 import type { ObjectKey } from '../explanation.ts';
 import {

@@ -1,6 +1,6 @@
 // Rules for the error output of a command that Docker refused because of a name, before it started any container.
 
-import { familiarName } from '../../dockerd/api.ts';
+import { familiarName } from '../../nodes/dockerd/api.ts';
 import { formatList, nearName } from '../explanation.ts';
 import { locatedAt, record } from '../observation.ts';
 import { dockerCauses } from './container-causes.ts';

@@ -1,6 +1,6 @@
 // Why a request to a container, or to a port of localhost that no container serves, failed.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { code, joinSentences } from '../explanation.ts';

@@ -1,8 +1,8 @@
 // Diagnoses a running container: its published ports, its health check and the errors in its log.
 
-import type { ContainerRecord } from '../../dockerd/api.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { dependencyError, isErrorLine, tellingError } from '../diagnose/containers/error-lines.ts';

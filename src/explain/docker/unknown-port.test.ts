@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Service } from '../../api/generated/types.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import { conclude } from '../causes/render.ts';
 import type { ComposeService } from './reader.ts';
 import { type FakeContainer, fakeDocker, now } from './testing/fake-docker.ts';

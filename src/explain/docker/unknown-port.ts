@@ -1,6 +1,6 @@
 // Explains a port of localhost that no container has to do with, unless the request was meant for Kubernetes.
 
-import type { Service } from '../../api/generated/types.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 import { code } from '../explanation.ts';
 import type { Analysis } from '../request/model.ts';

@@ -1,9 +1,9 @@
 // The ContainerView of a container outside Kubernetes, through which it gets the checks of a pod's containers.
 
-import type { Container } from '../../api/generated/types.ts';
-import { notableLines, type SourceLine } from '../../cri/inspection.ts';
-import { type ContainerRecord, isTerminalMount } from '../../dockerd/api.ts';
-import { cleanPath, joinPath } from '../../files/path.ts';
+import { cleanPath, joinPath } from '../../base/files/path.ts';
+import type { Container } from '../../kubernetes/api/generated/types.ts';
+import { notableLines, type SourceLine } from '../../kubernetes/cri/inspection.ts';
+import { type ContainerRecord, isTerminalMount } from '../../nodes/dockerd/api.ts';
 import type { ContainerView, Mount, Setting, Variable } from '../diagnose/containers/view.ts';
 import { code } from '../explanation.ts';
 import type { FieldObservation, LogLine } from '../observation.ts';

@@ -1,6 +1,6 @@
 // Mistakes with named volumes.
 
-import { type ContainerRecord, usesVolume } from '../../dockerd/api.ts';
+import { type ContainerRecord, usesVolume } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import { locatedAt } from '../observation.ts';
 import { peersOf } from './connections.ts';

@@ -1,8 +1,13 @@
 // Failures that the API server recorded: denied requests, and writes that a controller reverted.
 
-import { type ApiFailures, apiFailuresPath, type Denial, type RevertedWrite } from '../../api/endpoints/failures.ts';
-import type { RoleBinding, V2HorizontalPodAutoscaler } from '../../api/generated/types.ts';
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
+import {
+  type ApiFailures,
+  apiFailuresPath,
+  type Denial,
+  type RevertedWrite,
+} from '../../kubernetes/api/endpoints/failures.ts';
+import type { RoleBinding, V2HorizontalPodAutoscaler } from '../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, find, type KubeObject, keyOf, ownersOf } from '../cluster-reader.ts';
 import { forbiddenIn } from '../diagnose/denial.ts';
 import { isSubject } from '../diagnose/rbac.ts';

@@ -1,6 +1,6 @@
 // Turns the differences between two versions of an object into evidence.
 
-import { type FieldChange, fieldChanges } from '../../lib/field-changes.ts';
+import { type FieldChange, fieldChanges } from '../../base/lib/field-changes.ts';
 import { type KubeObject, keyOf } from '../cluster-reader.ts';
 import type { ChangeObservation } from '../observation.ts';
 

@@ -1,9 +1,9 @@
 // What changed in a pod's template, in the configuration that it reads, or in any other object.
 
-import type { ControllerRevision, Pod, PodTemplateSpec, ReplicaSet } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { fieldChanges } from '../../lib/field-changes.ts';
+import { fieldChanges } from '../../base/lib/field-changes.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { ControllerRevision, Pod, PodTemplateSpec, ReplicaSet } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { type ClusterReader, type KubeObject, ownedBy, podsOf } from '../cluster-reader.ts';
 import { howRead } from '../diagnose/configuration.ts';
 import { workloadsOf } from '../diagnose/workloads/pod-template.ts';

@@ -1,7 +1,7 @@
 // Runs the evidence sources for an object and adds what they found to its diagnosis.
 
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causeIn, isPartOf, withFindings } from '../causes/ranking.ts';

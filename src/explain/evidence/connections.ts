@@ -1,9 +1,9 @@
 // Evidence from the nodes' records of dialled addresses. These have no outcome, so an attempt counts as a failure only
 // if something blocks it now, and a fix clears it.
 
-import type { Node, Pod } from '../../api/generated/types.ts';
-import type { ConnectionAttempt } from '../../cri/inspection.ts';
-import { dateBefore } from '../../lib/async/date-steps.ts';
+import { dateBefore } from '../../base/lib/async/date-steps.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import type { ConnectionAttempt } from '../../kubernetes/cri/inspection.ts';
 import { ranked } from '../causes/ranking.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { addressesOf, dialFault, dialLoss, nodePortAt, serviceAt } from '../diagnose/network/dial.ts';

@@ -1,9 +1,9 @@
 // The evidence that every diagnosis of a problem shows, whether or not a check knows the cause.
 
-import type { ContainerStatus, CoreV1Event, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { portabilityReason } from '../../api/portability.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import type { ContainerStatus, CoreV1Event, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, timeOfEvent } from '../cluster-reader.ts';
 import { containersOf } from '../diagnose/pods/container-list.ts';
 import { podContainer } from '../diagnose/pods/pod-container.ts';

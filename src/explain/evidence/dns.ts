@@ -1,7 +1,7 @@
 // Evidence from cluster DNS: names that pods failed to resolve.
 
-import { type Lookup, lookupsPort } from '../../api/endpoints/failures.ts';
-import type { Pod, Service } from '../../api/generated/types.ts';
+import { type Lookup, lookupsPort } from '../../kubernetes/api/endpoints/failures.ts';
+import type { Pod, Service } from '../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
 import { lookupFault, serviceNamed, unqualifiedName } from '../diagnose/network/dns.ts';

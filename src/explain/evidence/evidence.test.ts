@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../api/generated/types.ts';
-import { portabilityReason } from '../../api/portability.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { keyOf } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import { diagnose, event, type Fixture, fakeCluster, object, pod, service, tcp } from '../testing/fake-cluster.ts';

@@ -1,6 +1,6 @@
 // A recorded failure that involves an object. Sources collect evidence; rules only explain it.
 
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../causes/cause.ts';
 import type { ClusterReader, KubeObject } from '../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../explanation.ts';

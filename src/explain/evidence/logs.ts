@@ -1,8 +1,8 @@
 // Failures in the logs of containers that run or have succeeded. The diagnosis of a failed one quotes its log itself.
 
-import type { Container, ContainerStatus, Pod } from '../../api/generated/types.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Container, ContainerStatus, Pod } from '../../kubernetes/api/generated/types.ts';
 import { argsOf, type ClusterReader } from '../cluster-reader.ts';
 import { currentError } from '../diagnose/containers/running.ts';
 import { raisedAt } from '../diagnose/containers/traceback.ts';

@@ -1,6 +1,6 @@
 // The variables, mounts and arguments of a container that its log lines name.
 
-import { isWithin } from '../../files/path.ts';
+import { isWithin } from '../../base/files/path.ts';
 import { occursBetween } from '../diagnose/containers/error-lines.ts';
 import type { ContainerView, Mount, Variable } from '../diagnose/containers/view.ts';
 import type { FieldObservation, LogLine } from '../observation.ts';

@@ -1,6 +1,6 @@
 // Says where a fix belongs if Helm or a custom controller manages the object.
 
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import { addonDisplayNames } from '../addons/registry.ts';
 import { keyOf, ownersOf } from '../cluster-reader.ts';
 import { code, type ObjectKey } from '../explanation.ts';

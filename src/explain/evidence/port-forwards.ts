@@ -1,7 +1,7 @@
 // Evidence from the kubelet: port forwarding and proxied connections to a port on which nothing listens.
 
-import { lookupsPort } from '../../api/endpoints/failures.ts';
-import type { Pod } from '../../api/generated/types.ts';
+import { lookupsPort } from '../../kubernetes/api/endpoints/failures.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { portFault } from '../diagnose/network/listeners.ts';
 import { isMeshPort } from '../diagnose/network/mesh.ts';

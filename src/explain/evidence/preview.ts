@@ -1,6 +1,6 @@
 // Evidence from the preview: requests of a page for addresses that a real browser cannot reach.
 
-import type { Ingress, Pod, Service } from '../../api/generated/types.ts';
+import type { Ingress, Pod, Service } from '../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, find, type PageMistake } from '../cluster-reader.ts';
 import { record } from '../observation.ts';
 import type { EvidenceSource, RecordedFailure } from './evidence.ts';

@@ -1,8 +1,8 @@
 // Probes that keep failing although the pod is ready, according to the kubelet's Events. The diagnosis of a pod that
 // is not ready explains its probe itself.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { dateBefore } from '../../lib/async/date-steps.ts';
+import { dateBefore } from '../../base/lib/async/date-steps.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { ranked } from '../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, timeOfEvent } from '../cluster-reader.ts';
 import { describeOutcome } from '../diagnose/pods/probe-causes.ts';

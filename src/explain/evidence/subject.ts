@@ -1,7 +1,7 @@
 // Finds the pods whose failures concern an object.
 
-import type { LabelSelector, Pod, RoleBinding, Service } from '../../api/generated/types.ts';
-import { matches } from '../../api/selection/requirement.ts';
+import type { LabelSelector, Pod, RoleBinding, Service } from '../../kubernetes/api/generated/types.ts';
+import { matches } from '../../kubernetes/api/selection/requirement.ts';
 import { type ClusterReader, find, type KubeObject, newest, ownersOf, podsOf } from '../cluster-reader.ts';
 import { selectedPods } from '../diagnose/network/service-selector.ts';
 import type { Subject } from './evidence.ts';

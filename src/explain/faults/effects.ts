@@ -1,10 +1,10 @@
 // What a fault does to the cluster in its current state, and how and when the cluster will react.
 
-import { isDockerNode } from '../../api/docker-nodes.ts';
-import type { Lease, Node, Pod, Taint } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { secondsOnNode, untilEviction } from '../../controllers/tainteviction/toleration.ts';
-import { dateAfter, elapsedSince, type Instant } from '../../lib/async/date-steps.ts';
+import { dateAfter, elapsedSince, type Instant } from '../../base/lib/async/date-steps.ts';
+import { isDockerNode } from '../../kubernetes/api/docker-nodes.ts';
+import type { Lease, Node, Pod, Taint } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { secondsOnNode, untilEviction } from '../../kubernetes/controllers/tainteviction/toleration.ts';
 import type { ActiveFault } from './active-faults.ts';
 import { type Effect, effectCauses, type FixedEffect, type NodeEffect, vxlanPort } from './fault-causes.ts';
 import type { Outage } from './outages.ts';

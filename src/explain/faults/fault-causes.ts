@@ -1,6 +1,6 @@
 // The causes that faults give: each fault, its effect, and the outage that several of them add up to.
 
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { type Cause, defineCauses, wordsOf } from '../causes/cause.ts';
 import { type Fix, formatList, joinSentences } from '../explanation.ts';
 import type { Cut } from './state.ts';

@@ -1,6 +1,6 @@
 // The rules that make a fault the cause for the objects that it touches: a node, its pods, and their workloads and Services.
 
-import type { Lease, Node, Pod, Service } from '../../api/generated/types.ts';
+import type { Lease, Node, Pod, Service } from '../../kubernetes/api/generated/types.ts';
 import { type Cause, chainOf } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { hasFailed } from '../causes/render.ts';

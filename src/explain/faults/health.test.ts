@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Lease, Node, Pod } from '../../api/generated/types.ts';
+import type { Lease, Node, Pod } from '../../kubernetes/api/generated/types.ts';
 import { wordsOf } from '../causes/cause.ts';
 import type { ClusterState } from './effects.ts';
 import { clusterHealth } from './health.ts';

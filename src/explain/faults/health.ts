@@ -1,7 +1,7 @@
 // The cluster's health as causes: a pure function of its current faults, processes and objects. The fault banner, the
 // top bar and `why` all take theirs from it, so they cannot disagree or fall behind.
 
-import { elapsedSince } from '../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
 import type { Process } from '../cluster-reader.ts';
 import { conditionOf } from '../diagnose/conditions.ts';
 import { processStates } from '../diagnose/process-states.ts';

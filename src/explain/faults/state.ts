@@ -1,7 +1,7 @@
 // The faults that are injected into a cluster now, and which processes they leave able to work and to reach each other.
 
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { RouterFaults } from '../../network/underlay.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import type { RouterFaults } from '../../nodes/network/underlay.ts';
 import type { Process } from '../cluster-reader.ts';
 
 /** An end is a process, a rack, or '*' for every peer. */

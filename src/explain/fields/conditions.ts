@@ -1,7 +1,7 @@
 // Describes status conditions: "It is ready." for Ready=True.
 
-import { emulatedCondition } from '../../api/emulation.ts';
-import { slowStartCondition } from '../../api/slow-start.ts';
+import { emulatedCondition } from '../../kubernetes/api/emulation.ts';
+import { slowStartCondition } from '../../kubernetes/api/slow-start.ts';
 
 export interface Condition {
   type: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CoreV1Event } from '../../api/generated/types.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
 import { pullsOf } from './image-pulls.ts';
 
 /** Takes one pod's Events, oldest first, and lists them in a different order. */

@@ -1,7 +1,7 @@
 // Reads image pull progress from kubelet Events, since pod status does not report it.
 
-import type { CoreV1Event } from '../../api/generated/types.ts';
-import { parsePullProgress } from '../../api/pull-progress.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
+import { parsePullProgress } from '../../kubernetes/api/pull-progress.ts';
 
 export interface Pull {
   image: string;

@@ -1,7 +1,7 @@
 // Finds the write that last changed a value. Revisions are scanned from newest to oldest, because a value can recur.
 
-import type { TraceEvent } from '../../trace/event.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { formatDuration, type ObjectKey } from '../explanation.ts';
 
 /** The maximum number of revisions read per lookup. */

@@ -1,5 +1,7 @@
 // Explains each value in the inspector's summary, indexed by kind and label.
 
+import { signalExitBase } from '../../base/lib/exit-codes.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import type {
   ContainerStatus,
   CronJob,
@@ -14,12 +16,10 @@ import type {
   Service,
   StatefulSet,
   V2HorizontalPodAutoscaler,
-} from '../../api/generated/types.ts';
-import { isPodTerminal } from '../../api/helpers/phase.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { quantityMilliValue } from '../../api/quantity.ts';
-import { signalExitBase } from '../../lib/exit-codes.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+} from '../../kubernetes/api/generated/types.ts';
+import { isPodTerminal } from '../../kubernetes/api/helpers/phase.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { quantityMilliValue } from '../../kubernetes/api/quantity.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownedBy } from '../cluster-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';
 import { formatList } from '../explanation.ts';

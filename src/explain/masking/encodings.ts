@@ -1,7 +1,7 @@
 // The forms that a secret takes in logs, URLs and configuration files.
 
-import { base64OfBytes, bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { attempt } from '../../lib/errors.ts';
+import { base64OfBytes, bytesOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { attempt } from '../../base/lib/errors.ts';
 
 const hex = (character: string, digits: number) => character.charCodeAt(0).toString(16).padStart(digits, '0');
 

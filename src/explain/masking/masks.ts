@@ -4,11 +4,11 @@
 // report, as a whole word. A name in the cluster or a common word is masked only where it is used as a credential, because
 // other masks would garble the text, and their positions would reveal it.
 
-import type { Secret } from '../../api/generated/types.ts';
-import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { attempt } from '../../lib/errors.ts';
-import { getOrInsert } from '../../lib/maps.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { bytesOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Secret } from '../../kubernetes/api/generated/types.ts';
 import {
   isCredential,
   isDistinctive,

@@ -1,6 +1,6 @@
 // Masks a diagnosis or a hint. It runs at the edge, after the renderer, so checks may quote logs and settings as they are.
 
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { commandOf, type Edit } from '../causes/edit.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import { unresolvedHost } from '../diagnose/containers/error-lines.ts';

@@ -1,10 +1,10 @@
 // Reads the settings of pods and of containers outside Kubernetes, which are where credentials come from.
 
-import type { ConfigMap, Pod } from '../../api/generated/types.ts';
-import type { ContainerRecord, MountOptions } from '../../dockerd/api.ts';
-import { basename } from '../../files/path.ts';
-import { textOfBase64 } from '../../lib/encoding/base64.ts';
-import { attempt } from '../../lib/errors.ts';
+import { basename } from '../../base/files/path.ts';
+import { textOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import type { ConfigMap, Pod } from '../../kubernetes/api/generated/types.ts';
+import type { ContainerRecord, MountOptions } from '../../nodes/dockerd/api.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import type { DockerReader } from '../docker/reader.ts';
 import { variablesIn } from '../docker/records.ts';

@@ -1,7 +1,7 @@
 // Walks plain data, and recognizes credentials by where they are in it.
 
-import { isObject } from '../../lib/is-object.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { isCredential, isLiteral } from './credentials.ts';
 
 type Fields = Record<string, unknown>;

@@ -1,10 +1,10 @@
 // Describes an action (actions.ts) in one sentence. The description is updated as events join the action, and states
 // only what they record.
 
-import { pluralize } from '../../lib/pluralize.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { errorOf, observationsOf } from '../../trace/fields.ts';
-import { intentOf, intentsOf, isWriteOf } from '../../trace/intents.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { errorOf, observationsOf } from '../../base/trace/fields.ts';
+import { intentOf, intentsOf, isWriteOf } from '../../base/trace/intents.ts';
 import { formatList } from '../explanation.ts';
 import { type Action, isRestart, isStartFailure } from './actions.ts';
 import { exitedContainers, isForDeletedPod, terminationReason } from './kubelet.ts';

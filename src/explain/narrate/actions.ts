@@ -1,9 +1,9 @@
 // Groups related trace events into actions, such as three pods starting or one container restarting repeatedly.
 // action-text.ts describes them.
 
-import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
-import { errorOf, observationsOf, userOf } from '../../trace/fields.ts';
-import { intentOf, intentsOf, isElected, isWriteOf } from '../../trace/intents.ts';
+import { isYours, type TraceEvent, type UnplacedEvent } from '../../base/trace/event.ts';
+import { errorOf, observationsOf, userOf } from '../../base/trace/fields.ts';
+import { intentOf, intentsOf, isElected, isWriteOf } from '../../base/trace/intents.ts';
 import { exitedContainers, isForDeletedPod, terminationReason } from './kubelet.ts';
 import { ownerNameOf } from './names.ts';
 

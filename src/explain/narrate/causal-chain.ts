@@ -1,9 +1,9 @@
 // Reduces all causes of an event (TraceLog.why) to a single chain, with one row per decision. It follows each
 // component's trigger back to the nearest user action, and omits earlier and concurrent events.
 
-import { isYours, type TraceEvent } from '../../trace/event.ts';
-import { isIdle, subresourceOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
+import { isIdle, subresourceOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { narrate } from './narrate.ts';
 
 export interface CausalChainRow {

@@ -1,10 +1,10 @@
 // The causal chain of a timeline row leads to a user action, even across waits, failures and timers.
 
 import { beforeAll, expect, it } from 'vitest';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf, isIdle } from '../../base/trace/intents.ts';
 import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
-import { isYours, type TraceEvent } from '../../trace/event.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf, isIdle } from '../../trace/intents.ts';
 import { causalChain } from './causal-chain.ts';
 import { narrate } from './narrate.ts';
 

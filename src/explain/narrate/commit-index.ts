@@ -1,10 +1,10 @@
 // Finds the commits through which a trace event became visible in the API.
 
-import { pushTo } from '../../lib/maps.ts';
-import type { EventAt, TraceEvent } from '../../trace/event.ts';
-import { errorOf } from '../../trace/fields.ts';
-import { intentOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import { pushTo } from '../../base/lib/maps.ts';
+import type { EventAt, TraceEvent } from '../../base/trace/event.ts';
+import { errorOf } from '../../base/trace/fields.ts';
+import { intentOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 
 /** The window around a container's change in which its kubelet reports it, in cluster ms. Clocks differ slightly. */
 const reporting = { before: 50, after: 10_000 };

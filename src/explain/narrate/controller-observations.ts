@@ -1,10 +1,10 @@
 // Describes what a controller observed in a reconcile. The names of the recorded fields select the wording.
 
-import type { Json } from '../../env/env.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { type Observations, observationsOf } from '../../trace/fields.ts';
+import type { Json } from '../../base/env/env.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { type Observations, observationsOf } from '../../base/trace/fields.ts';
 import { formatList } from '../explanation.ts';
 
 /** "no pod is", "1 pod is", "3 pods are" */

@@ -1,11 +1,11 @@
 // Describes a controller's action. Controllers trace their intent; the outcome is derived from their writes.
 
-import type { ControllerIntent } from '../../env/intent.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
-import { controllerOf, observationsOf } from '../../trace/fields.ts';
-import { phraseOf } from '../../trace/intent-text.ts';
-import { intentOf, isWriteOf } from '../../trace/intents.ts';
+import type { ControllerIntent } from '../../base/env/intent.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { TraceEvent, UnplacedEvent } from '../../base/trace/event.ts';
+import { controllerOf, observationsOf } from '../../base/trace/fields.ts';
+import { phraseOf } from '../../base/trace/intent-text.ts';
+import { intentOf, isWriteOf } from '../../base/trace/intents.ts';
 import { controllerName, objectOf, withShortIds } from './names.ts';
 import { reconcileReason } from './reasons.ts';
 

@@ -1,6 +1,6 @@
 // Accessors for the Events of one summary (event-summaries.ts).
 
-import type { CoreV1Event } from '../../api/generated/types.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
 import { controllerName } from './names.ts';
 
 /** How often an Event occurred. The scheduler records this in `series`. */

@@ -2,7 +2,7 @@
 // Invariants: a summary states only what its Events record; every Event is in exactly one summary; Events with an
 // unknown reason keep their own message.
 
-import type { CoreV1Event } from '../../api/generated/types.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
 import { timeOfEvent } from '../cluster-reader.ts';
 import { sentence } from '../explanation.ts';
 import { containerOf, EventGroup, lineOf } from './event-group.ts';

@@ -1,6 +1,6 @@
 // Event topics and their descriptions. The first matching topic is used.
 
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { formatList, sentence } from '../explanation.ts';
 import { describeCount, type EventGroup, sourceOf } from './event-group.ts';
 import { describeRejection } from './narrate.ts';

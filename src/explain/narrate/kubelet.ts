@@ -1,9 +1,9 @@
 // Describes a kubelet's decision about a pod.
 
-import type { StopReason } from '../../env/intent.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf, intentsOf, isIdle } from '../../trace/intents.ts';
+import type { StopReason } from '../../base/env/intent.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf, intentsOf, isIdle } from '../../base/trace/intents.ts';
 import { innermost, missingExecutable } from '../diagnose/containers/runtime-error.ts';
 import { formatList, sentence } from '../explanation.ts';
 import { objectOf } from './names.ts';

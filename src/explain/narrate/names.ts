@@ -1,9 +1,9 @@
 // Display names for users, controllers, objects and requests.
 
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import type { ObjectReference } from '../../env/trace.ts';
-import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
-import { intentOf } from '../../trace/intents.ts';
+import type { ObjectReference } from '../../base/env/trace.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { EventAt, UnplacedEvent } from '../../base/trace/event.ts';
+import { intentOf } from '../../base/trace/intents.ts';
 import { addonDisplayNames, explainAddons } from '../addons/registry.ts';
 
 const trailingUid = /(?<firstGroup>-[0-9a-f]{8})-[0-9a-f-]{27}(?![\w.-])/g;

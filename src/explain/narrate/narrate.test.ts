@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { event, type PartialEvent } from '../../trace/testing/event.ts';
+import type { TraceEvent, UnplacedEvent } from '../../base/trace/event.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { event, type PartialEvent } from '../../base/trace/testing/event.ts';
 import { describeAction } from './action-text.ts';
 import { narrate } from './narrate.ts';
 

@@ -1,13 +1,13 @@
 // Describes any trace event in one sentence. Components trace their intent, so the writes in the span decide whether an
 // action is described as completed or as planned.
 
-import type { ControllerIntent, ProcessIntent } from '../../env/intent.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { userOf, verbOf } from '../../trace/fields.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf, isWriteOf, subresourceOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { ControllerIntent, ProcessIntent } from '../../base/env/intent.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { userOf, verbOf } from '../../base/trace/fields.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf, isWriteOf, subresourceOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { formatList } from '../explanation.ts';
 import { narrateController } from './controllers.ts';
 import { narrateKubelet, startError } from './kubelet.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { event, type PartialEvent } from '../../trace/testing/event.ts';
+import { event, type PartialEvent } from '../../base/trace/testing/event.ts';
 import { describeObserved, describeReason } from './observations.ts';
 
 const refused = [

@@ -1,8 +1,8 @@
 // Describes what a component observed (the `saw` field of an event) and triggers that are not events. Omits whatever
 // the event's own description (narrate.ts) already covers.
 
-import { pluralize } from '../../lib/pluralize.ts';
-import type { EventAt, UnplacedEvent } from '../../trace/event.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { EventAt, UnplacedEvent } from '../../base/trace/event.ts';
 import { formatList } from '../explanation.ts';
 import { describeReconcileObservations, formatCount } from './controller-observations.ts';
 import { describeRejection } from './narrate.ts';

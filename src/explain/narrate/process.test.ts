@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { TraceEvent } from '../../trace/event.ts';
-import { type PartialEvent, event as unplaced } from '../../trace/testing/event.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { type PartialEvent, event as unplaced } from '../../base/trace/testing/event.ts';
 import { describeProcess, type ProcessFacts } from './process.ts';
 
 const is = (role: string, name = `${role}-1`, state = 'running') => ({ name, role, state });

@@ -1,10 +1,10 @@
 // Describes a process's current role and recent activity.
 
-import type { Json } from '../../env/env.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { isIdle } from '../../trace/intents.ts';
+import type { Json } from '../../base/env/env.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { isIdle } from '../../base/trace/intents.ts';
 import type { Process } from '../cluster-reader.ts';
 import { describeUser } from './names.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { event } from '../../trace/testing/event.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { event } from '../../base/trace/testing/event.ts';
 import { describeCache, describeQueue } from './queue-and-cache.ts';
 
 const about = (gate: UnplacedEvent['gate'], revision: number, time = 0): UnplacedEvent =>

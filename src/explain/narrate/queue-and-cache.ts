@@ -1,8 +1,8 @@
 // Describes a component's work queue and its informer cache, which may lag behind etcd.
 
-import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { formatDuration } from '../explanation.ts';
 import { objectOf } from './names.ts';
 

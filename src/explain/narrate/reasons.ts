@@ -1,9 +1,9 @@
 // Describes why a controller acted, from the facts that it traced. controllers.ts completes the sentence.
 
-import type { ControllerIntent } from '../../env/intent.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { type Observations, observationsOf } from '../../trace/fields.ts';
+import type { ControllerIntent } from '../../base/env/intent.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { type Observations, observationsOf } from '../../base/trace/fields.ts';
 import { formatList } from '../explanation.ts';
 import { objectOf } from './names.ts';
 

@@ -3,12 +3,12 @@
 // reads like one of three. Each scene is pinned to the etcd revision that completes what its caption describes.
 
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import { significanceOf } from '../../trace/decisions.ts';
-import { isYours, type TraceEvent } from '../../trace/event.ts';
-import { observationsOf, verbOf } from '../../trace/fields.ts';
-import { intentOf, isElected, isForEndpoints, isWriteOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import { significanceOf } from '../../base/trace/decisions.ts';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
+import { observationsOf, verbOf } from '../../base/trace/fields.ts';
+import { intentOf, isElected, isForEndpoints, isWriteOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { formatList } from '../explanation.ts';
 import { describeAction } from './action-text.ts';
 import { type Action, candidateActions, findAction, sortTime } from './actions.ts';

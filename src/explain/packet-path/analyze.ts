@@ -1,15 +1,15 @@
 // Turns the observations of one capture into a PacketPath: a pure function.
 
-import { isStartingSlowly } from '../../api/slow-start.ts';
+import { statusText } from '../../base/lib/http/status-text.ts';
+import { isStartingSlowly } from '../../kubernetes/api/slow-start.ts';
+import { flowOf, ipOf } from '../../nodes/network/packets.ts';
 import {
   type CaptureFilter,
   captureTable,
   type Lookup,
   type NodeObservations,
   type ProbeResult,
-} from '../../cri/v86/capture/protocol.ts';
-import { statusText } from '../../lib/http/status-text.ts';
-import { flowOf, ipOf } from '../../network/packets.ts';
+} from '../../nodes/v86/capture/protocol.ts';
 import { explainAddons } from '../addons/registry.ts';
 import { formatList } from '../explanation.ts';
 import { type Connection, Follower, type Outcome } from './connection.ts';

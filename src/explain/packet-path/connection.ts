@@ -1,6 +1,6 @@
 // Follows a connection's packets from node to node, through a userspace proxy, and back.
 
-import { flowOf, ipOf, type Packet, portOf, tcpFlags } from '../../network/packets.ts';
+import { flowOf, ipOf, type Packet, portOf, tcpFlags } from '../../nodes/network/packets.ts';
 import { type Evidence, type Finding, hasData, headerOf, reversed } from './evidence.ts';
 import { references } from './names.ts';
 import type { Traversal } from './nftrace.ts';

@@ -1,7 +1,7 @@
 // Parses the destination of a trace.
 
-import type { Target } from '../../cri/v86/capture/protocol.ts';
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import type { Target } from '../../nodes/v86/capture/protocol.ts';
 
 const maxLength = 2000;
 const maxQuotedLength = 100;

@@ -1,7 +1,7 @@
 // The observations of all nodes, indexed for following packets.
 
-import type { CapturedFrame, NodeObservations } from '../../cri/v86/capture/protocol.ts';
-import { type DecodedFrame, decodeFrame, ipOf, type Packet, portOf, tcpFlags } from '../../network/packets.ts';
+import { type DecodedFrame, decodeFrame, ipOf, type Packet, portOf, tcpFlags } from '../../nodes/network/packets.ts';
+import type { CapturedFrame, NodeObservations } from '../../nodes/v86/capture/protocol.ts';
 import type { Hop, PacketHeader } from './model.ts';
 import type { Names } from './names.ts';
 import { parseTraversals, type Traversal } from './nftrace.ts';

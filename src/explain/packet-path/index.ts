@@ -2,14 +2,19 @@
 // Invariants: a cluster runs one trace at a time; every capture that was started is stopped; the client's timeout alone
 // is never reported as a drop.
 
-import { firstTracePort } from '../../api/endpoints/failures.ts';
-import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../api/generated/types.ts';
-import { apiPath } from '../../api/paths.ts';
-import { type CaptureCalls, type CaptureFilter, portsPerCapture, type Target } from '../../cri/v86/capture/protocol.ts';
-import { decodeValue, encodeValue, errorOf } from '../../cri/wire/calls.ts';
-import { abortable } from '../../lib/async/abortable.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { firstTracePort } from '../../kubernetes/api/endpoints/failures.ts';
+import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
+import { decodeValue, encodeValue, errorOf } from '../../kubernetes/cri/wire/calls.ts';
+import {
+  type CaptureCalls,
+  type CaptureFilter,
+  portsPerCapture,
+  type Target,
+} from '../../nodes/v86/capture/protocol.ts';
 import { createClusterReader } from '../create-reader.ts';
 import { analyze, type Observations } from './analyze.ts';
 import { parseDestination } from './destination.ts';

@@ -1,6 +1,6 @@
 // The path of one connection, as the nodes' kernels and switches observed it.
 
-import type { HttpOptions, ProbeResult } from '../../cri/v86/capture/protocol.ts';
+import type { HttpOptions, ProbeResult } from '../../nodes/v86/capture/protocol.ts';
 
 export interface PathRequest {
   namespace: string;

@@ -1,9 +1,9 @@
 // Names what was observed: the objects behind addresses and rules. Nothing here decides where a packet went.
 
-import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../api/generated/types.ts';
-import { cidrContains, parseCidrBlock, parseIp } from '../../api/util/ip.ts';
-import { ipOf, portOf } from '../../network/packets.ts';
-import { limits, selects } from '../../proxy/network-policy/rules.ts';
+import type { EndpointSlice, NetworkPolicy, Node, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../kubernetes/api/util/ip.ts';
+import { limits, selects } from '../../kubernetes/proxy/network-policy/rules.ts';
+import { ipOf, portOf } from '../../nodes/network/packets.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 import type { Hop } from './model.ts';
 

@@ -1,7 +1,7 @@
 // Parses the output of `nft monitor trace` into the traversals of packets through one node's netfilter hooks.
 
-import { captureTable } from '../../cri/v86/capture/protocol.ts';
-import { type Packet, tcpFlags } from '../../network/packets.ts';
+import { type Packet, tcpFlags } from '../../nodes/network/packets.ts';
+import { captureTable } from '../../nodes/v86/capture/protocol.ts';
 
 /** A rule that matched, or a chain's drop policy. */
 export interface MatchedRule {
@@ -14,7 +14,7 @@ export interface MatchedRule {
 
 /** One base chain, with the packet as it entered. */
 export interface Step {
-  /** The name of one of the capture's own chains (src/cri/v86/capture/rules.ts). */
+  /** The name of one of the capture's own chains (src/nodes/v86/capture/rules.ts). */
   point?: string;
   packet: Packet;
   ttl: number;

@@ -1,6 +1,6 @@
 // The hops of one packet within one node, in the kernel's order: bridge, DNAT, routing, filters, SNAT, bridge.
 
-import { ipOf, type Packet } from '../../network/packets.ts';
+import { ipOf, type Packet } from '../../nodes/network/packets.ts';
 import { type Evidence, type Finding, headerOf, missing } from './evidence.ts';
 import { references } from './names.ts';
 import type { Step, Traversal } from './nftrace.ts';

@@ -1,6 +1,6 @@
 // Decides whether a connection without an observed failure deserves more time.
 
-import type { NodeObservations } from '../../cri/v86/capture/protocol.ts';
+import type { NodeObservations } from '../../nodes/v86/capture/protocol.ts';
 import type { PacketPath } from './model.ts';
 
 export interface Reading {

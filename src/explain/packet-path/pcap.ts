@@ -1,7 +1,7 @@
 // Writes frames in the libpcap file format.
 
-import { concat, wordBytes } from '../../lib/encoding/bytes.ts';
-import { ethernetHeaderLength } from '../../network/packets.ts';
+import { concat, wordBytes } from '../../base/lib/encoding/bytes.ts';
+import { ethernetHeaderLength } from '../../nodes/network/packets.ts';
 
 interface PcapRecord {
   /** Milliseconds since the Unix epoch. */

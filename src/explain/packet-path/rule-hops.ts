@@ -1,6 +1,6 @@
 // The hops that netfilter rules make on a node: Services, NAT, NetworkPolicies and other filters.
 
-import { ipOf, portOf } from '../../network/packets.ts';
+import { ipOf, portOf } from '../../nodes/network/packets.ts';
 import { formatList } from '../explanation.ts';
 import { type Evidence, type Finding, headerOf } from './evidence.ts';
 import { references } from './names.ts';

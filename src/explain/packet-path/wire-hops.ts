@@ -1,7 +1,7 @@
 // The hops of one packet between two nodes, from the frames at their switch ports.
 
-import { ipOf, type Packet, portOf } from '../../network/packets.ts';
-import type { Routing } from '../../network/switch.ts';
+import { ipOf, type Packet, portOf } from '../../nodes/network/packets.ts';
+import type { Routing } from '../../nodes/network/switch.ts';
 import { type Evidence, type Finding, type Frame, headerOf, missing } from './evidence.ts';
 import { references } from './names.ts';
 import type { Traversal } from './nftrace.ts';

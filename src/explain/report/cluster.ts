@@ -1,15 +1,15 @@
 // The parts of a report that are about many objects: Events, changes, inventories, nodes and the control plane.
 
-import { isDockerNode } from '../../api/docker-nodes.ts';
-import type { CoreV1Event, Node, Pod } from '../../api/generated/types.ts';
-import { isEmulatedNode, isHollowNode } from '../../api/helpers/emulated-node.ts';
-import { humanDuration } from '../../api/human-duration.ts';
-import { resources } from '../../api/resources.ts';
-import { columnsFor } from '../../api/tables/index.ts';
-import { formatTime } from '../../api/time.ts';
-import { attempt } from '../../lib/errors.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import { version } from '../../lib/version.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import { version } from '../../base/lib/version.ts';
+import { isDockerNode } from '../../kubernetes/api/docker-nodes.ts';
+import type { CoreV1Event, Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isEmulatedNode, isHollowNode } from '../../kubernetes/api/helpers/emulated-node.ts';
+import { humanDuration } from '../../kubernetes/api/human-duration.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import { columnsFor } from '../../kubernetes/api/tables/index.ts';
+import { formatTime } from '../../kubernetes/api/time.ts';
 import { type ClusterReader, type KubeObject, timeOfEvent } from '../cluster-reader.ts';
 import { type Part, scopeFlag, table } from './part.ts';
 import type { Related } from './related.ts';

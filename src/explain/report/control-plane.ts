@@ -1,7 +1,7 @@
 // The processes that are down, the manifests and logs of their static pods, and nodes' journals. None of it needs the API
 // server.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import type { ClusterReader, Process, StaticPodHost } from '../cluster-reader.ts';
 import type { ObjectKey } from '../explanation.ts';
 import { type Part, table } from './part.ts';

@@ -1,6 +1,6 @@
 // Makes a log shorter without losing a distinct message.
 
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 
 const colourCode = /\p{Cc}\[[\d;]*m/gu;
 /** Any number but an HTTP status. */

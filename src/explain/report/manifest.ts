@@ -1,10 +1,10 @@
 // An object's manifest and status, without what the reader of a report does not need.
 
-import { stripDefaults } from '../../api/defaulting/strip-defaults.ts';
-import type { Container, Pod, PodSpec, PodTemplateSpec } from '../../api/generated/types.ts';
-import { groupVersion, resources } from '../../api/resources.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { stripDefaults } from '../../kubernetes/api/defaulting/strip-defaults.ts';
+import type { Container, Pod, PodSpec, PodTemplateSpec } from '../../kubernetes/api/generated/types.ts';
+import { groupVersion, resources } from '../../kubernetes/api/resources.ts';
 import type { KubeObject } from '../cluster-reader.ts';
 
 type Fields = Record<string, unknown>;

@@ -2,7 +2,7 @@
 // Invariants: users' text is only inside code fences that it cannot close, and has no control characters; the result is
 // at most `maxReportLength` characters long.
 
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { type Part, sections, summaryOf } from './part.ts';
 
 /** A post in a Discourse forum holds 32,000 characters. */

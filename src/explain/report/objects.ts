@@ -1,7 +1,7 @@
 // The parts of a report about a cluster's objects.
 
-import type { Pod, Secret } from '../../api/generated/types.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Pod, Secret } from '../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownersOf } from '../cluster-reader.ts';
 import { podChanges, recentChanges } from '../evidence/changes.ts';
 import type { Masks } from '../masking/masks.ts';

@@ -1,6 +1,6 @@
 // The parts that a report is made of.
 
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import { namespaceFlag, type ObjectKey } from '../explanation.ts';
 
 /** In the order of the report. */

@@ -1,8 +1,8 @@
 // A pod's logs for a report, and what its node knows about its processes and images.
 
-import type { ContainerStatus, Pod } from '../../api/generated/types.ts';
-import type { ContainerInspection, ImageFiles } from '../../cri/inspection.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { ContainerStatus, Pod } from '../../kubernetes/api/generated/types.ts';
+import type { ContainerInspection, ImageFiles } from '../../kubernetes/cri/inspection.ts';
 import { argsOf, type ClusterReader, keyOf } from '../cluster-reader.ts';
 import { listening, logged } from '../observation.ts';
 import { commandFor, describeObservation, netstatCommand } from '../observation-text.ts';

@@ -1,12 +1,17 @@
 // Finds the objects that may have to do with a failure, by ownership, selectors and names, and ranks them by distance.
 
-import { managerName } from '../../api/addon-state.ts';
-import type { CustomResourceDefinition, Pod, RoleBinding, ServiceAccount } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { resources } from '../../api/resources.ts';
-import { getControllerOf } from '../../client/controller/owner-references.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import { managerName } from '../../kubernetes/api/addon-state.ts';
+import type {
+  CustomResourceDefinition,
+  Pod,
+  RoleBinding,
+  ServiceAccount,
+} from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import { getControllerOf } from '../../kubernetes/client/controller/owner-references.ts';
 import { type ClusterReader, find, type KubeObject, keyOf, newest, ownedBy, ownersOf } from '../cluster-reader.ts';
 import { peersOf } from '../diagnose/network/dial.ts';
 import { servicesSelecting } from '../diagnose/network/service-selector.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { managerName } from '../../api/addon-state.ts';
+import { managerName } from '../../kubernetes/api/addon-state.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { keyOf } from '../cluster-reader.ts';
 import { dockerContainerKind, field, logged } from '../observation.ts';

@@ -1,7 +1,7 @@
 // A diagnosis and its context as one Markdown text, for someone who cannot see the cluster.
 
-import type { Node, Pod, Secret } from '../../api/generated/types.ts';
-import { toYaml } from '../../lib/encoding/yaml.ts';
+import { toYaml } from '../../base/lib/encoding/yaml.ts';
+import type { Node, Pod, Secret } from '../../kubernetes/api/generated/types.ts';
 import { conclude } from '../causes/render.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { explainApiOutage } from '../diagnose/control-plane.ts';

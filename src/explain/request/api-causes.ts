@@ -1,6 +1,6 @@
 // The causes for which the API server refuses a request.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey } from '../explanation.ts';
 import { didYouMean } from './request-causes.ts';

@@ -1,9 +1,9 @@
 // Explains an error of the API server: by the Status of the refused request, or else by kubectl's message.
 
-import type { APIResourceList } from '../../api/generated/types.ts';
-import { apiPath } from '../../api/paths.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { resources } from '../../api/resources.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { APIResourceList } from '../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type ClusterReader, find } from '../cluster-reader.ts';
 import { diagnoseControlPlane, explainAbsence } from '../diagnose/control-plane.ts';

@@ -1,8 +1,8 @@
 // Finds the Service or pods that a request was sent to, and checks them for faults.
 
-import type { Pod, Service } from '../../api/generated/types.ts';
-import { parseIp } from '../../api/util/ip.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { parseIp } from '../../kubernetes/api/util/ip.ts';
 import { withFindings } from '../causes/ranking.ts';
 import { argsOf, type ClusterReader, find, keyOf } from '../cluster-reader.ts';
 import { dialFault, serviceAt } from '../diagnose/network/dial.ts';

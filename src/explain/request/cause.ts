@@ -1,7 +1,7 @@
 // Finds the cause of a failed request in the layer where it failed.
 
-import type { Pod, Service } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
+import type { Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { find } from '../cluster-reader.ts';

@@ -1,7 +1,7 @@
 // Finds out whether what refused an API request has been edited or removed since.
 
-import type { LimitRange, Namespace, ResourceQuota } from '../../api/generated/types.ts';
-import { addQuantity, compareQuantity, tryParseQuantity } from '../../api/quantity.ts';
+import type { LimitRange, Namespace, ResourceQuota } from '../../kubernetes/api/generated/types.ts';
+import { addQuantity, compareQuantity, tryParseQuantity } from '../../kubernetes/api/quantity.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type ClusterReader, find, type KubeObject } from '../cluster-reader.ts';
 import type { ObjectKey } from '../explanation.ts';

@@ -1,8 +1,8 @@
 // Limits the explanation of an earlier failure to what held at its time.
 
-import type { CoreV1Event, EndpointSlice, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { fieldChanges } from '../../lib/field-changes.ts';
+import { fieldChanges } from '../../base/lib/field-changes.ts';
+import type { CoreV1Event, EndpointSlice, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { type Cause, chainOf } from '../causes/cause.ts';
 import { causeAt, causeIn } from '../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, keyOf, timeOfEvent } from '../cluster-reader.ts';

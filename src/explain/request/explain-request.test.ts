@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { addonStateKey } from '../../api/addon-state.ts';
-import type { Pod } from '../../api/generated/types.ts';
+import { addonStateKey } from '../../kubernetes/api/addon-state.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { conclude } from '../causes/render.ts';
 import { examplePath } from '../packet-path/example.ts';
 import type { Hop } from '../packet-path/model.ts';

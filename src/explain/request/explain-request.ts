@@ -1,10 +1,10 @@
 // Explains a request and its redirects, from what the client observed and the proxies recorded.
 
 import { hostedPrograms } from '../../addons/programs.ts';
-import type { Node, Pod } from '../../api/generated/types.ts';
-import { isHollowNode } from '../../api/helpers/emulated-node.ts';
-import { repositoryOf } from '../../cri/image-reference.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isHollowNode } from '../../kubernetes/api/helpers/emulated-node.ts';
+import { repositoryOf } from '../../kubernetes/cri/image-reference.ts';
 import { causeIn } from '../causes/ranking.ts';
 import { type ClusterReader, find, uninspectedNote } from '../cluster-reader.ts';
 import { explainApiOutage } from '../diagnose/control-plane.ts';

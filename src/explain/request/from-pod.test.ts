@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ProbeResult } from '../../cri/v86/capture/protocol.ts';
+import type { ProbeResult } from '../../nodes/v86/capture/protocol.ts';
 import { examplePath } from '../packet-path/example.ts';
 import { observedIn } from './from-pod.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { conclude } from '../causes/render.ts';
 import { type Fixture, fakeCluster, type PodOptions, pod, service, tcp } from '../testing/fake-cluster.ts';
 import { traceback } from '../testing/traceback.ts';

@@ -1,6 +1,6 @@
 // What the client got, as a step of the request and as evidence.
 
-import { statusText } from '../../lib/http/status-text.ts';
+import { statusText } from '../../base/lib/http/status-text.ts';
 import { type RecordObservation, record } from '../observation.ts';
 import { type Exchange, redirectTarget } from './model.ts';
 

@@ -1,8 +1,8 @@
 // Why a client outside the pod network, such as the terminal's curl, found no address or no listener.
 
-import type { Ingress, NetworkPolicy, Node, Pod, Service } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Ingress, NetworkPolicy, Node, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { causeIn } from '../causes/ranking.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
 import { examine } from '../diagnose/diagnose.ts';

@@ -1,7 +1,7 @@
 // The injected faults on a request's path. They break it long before any object's status shows them.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../causes/cause.ts';
 import { causeIn, withFindings } from '../causes/ranking.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';

@@ -1,6 +1,6 @@
 // The objects and containers that a request passed, and what each container logged meanwhile.
 
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';
 import type { ContainerView } from '../diagnose/containers/view.ts';
 import { peersOf } from '../diagnose/network/dial.ts';

@@ -1,6 +1,6 @@
 // The steps of a request that ingress controllers, gateways and sidecars recorded.
 
-import { splitKind } from '../../api/qualified-kind.ts';
+import { splitKind } from '../../base/lib/qualified-kind.ts';
 import { addonDiagnoses, addonDisplayNames } from '../addons/registry.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { clientClosedRequest, type ProxiedRequest } from '../evidence/proxied-request.ts';

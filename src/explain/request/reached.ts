@@ -1,8 +1,8 @@
 // Continues the result of a request with the diagnosis of the route or backend that it reached.
 
-import type { Service } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { addonDiagnoses } from '../addons/registry.ts';
 import { type Cause, causedBy } from '../causes/cause.ts';
 import { causeIn, stuckOn, withFindings } from '../causes/ranking.ts';

@@ -6,8 +6,8 @@ import type {
   Status,
   V2HorizontalPodAutoscaler,
   ValidatingWebhookConfiguration,
-} from '../../api/generated/types.ts';
-import { matches } from '../../api/selection/requirement.ts';
+} from '../../kubernetes/api/generated/types.ts';
+import { matches } from '../../kubernetes/api/selection/requirement.ts';
 import { type ClusterReader, find, keyOf } from '../cluster-reader.ts';
 import type { ObjectKey } from '../explanation.ts';
 import { field, locatedAt, type Observation } from '../observation.ts';

@@ -1,6 +1,6 @@
 // The causes of a failed HTTP request that its client, its packets or its response show.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { defineCauses } from '../causes/cause.ts';
 import { code, namespaceFlag, type ObjectKey, sentence } from '../explanation.ts';
 import { type FaultTarget, pastStateOf } from '../faults/fault-causes.ts';

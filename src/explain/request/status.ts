@@ -1,6 +1,6 @@
 // Finds the cause of a request that got an error status, from a proxy or from the server.
 
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import type { Cause } from '../causes/cause.ts';
 import { type ClusterReader, keyOf } from '../cluster-reader.ts';
 import { explainDenial, parseDenial } from '../diagnose/denial.ts';

@@ -1,7 +1,7 @@
 // The rules for a failed TLS handshake, which read the client's error.
 
-import type { Ingress } from '../../api/generated/types.ts';
-import { parseIp } from '../../api/util/ip.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
+import { parseIp } from '../../kubernetes/api/util/ip.ts';
 import type { ClusterReader } from '../cluster-reader.ts';
 import { field, locatedAt } from '../observation.ts';
 import type { Rule } from '../rules/rule.ts';

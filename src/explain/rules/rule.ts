@@ -1,7 +1,14 @@
 // A rule looks at one subject, and returns the causes that it can show. registry.ts lists them all.
 
-import type { CronJob, Job, NetworkPolicy, Pod, PodDisruptionBudget, Service } from '../../api/generated/types.ts';
-import type { ContainerRecord } from '../../dockerd/api.ts';
+import type {
+  CronJob,
+  Job,
+  NetworkPolicy,
+  Pod,
+  PodDisruptionBudget,
+  Service,
+} from '../../kubernetes/api/generated/types.ts';
+import type { ContainerRecord } from '../../nodes/dockerd/api.ts';
 import type { Cause } from '../causes/cause.ts';
 import type { ClusterReader, KubeObject } from '../cluster-reader.ts';
 import type { ContainerEnd } from '../diagnose/containers/exit.ts';

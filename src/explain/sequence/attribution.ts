@@ -3,9 +3,9 @@
 // Timeouts record no cause, so two rules fill the gap. Timer-driven work belongs to the write that set it up, and a
 // reaction to a fault belongs to the latest fault of the node or component concerned.
 
-import type { TraceEvent } from '../../trace/event.ts';
-import { intentOf, intentsOf } from '../../trace/intents.ts';
-import { processChangeOf } from '../../trace/process-change.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { intentOf, intentsOf } from '../../base/trace/intents.ts';
+import { processChangeOf } from '../../base/trace/process-change.ts';
 import { type ApiRequest, objectKey, revisionWritten } from './request.ts';
 import type { Action, TraceIndex } from './trace-index.ts';
 

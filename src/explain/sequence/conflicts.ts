@@ -1,6 +1,6 @@
 // Finds the parts of each 409 Conflict: the read, the competing write that made it stale, and the retry.
 
-import type { TraceEvent } from '../../trace/event.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
 import { clientOf } from './participants.ts';
 import { type ApiRequest, isInteractive, isRead, isStale, objectKey, revisionWritten } from './request.ts';
 import type { TraceIndex } from './trace-index.ts';

@@ -1,9 +1,9 @@
 // Orders rows by happened-before. Processes report in batches and their clocks differ, so neither arrival nor time is
 // enough. This merges the processes' own orders so that no message is received before it is sent.
 
-import { partitionPoint } from '../../lib/binary-search.ts';
-import { pushTo } from '../../lib/maps.ts';
-import type { TraceEvent } from '../../trace/event.ts';
+import { partitionPoint } from '../../base/lib/binary-search.ts';
+import { pushTo } from '../../base/lib/maps.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
 import { isServerEvent } from './request.ts';
 import type { Row } from './rows.ts';
 import type { TraceIndex } from './trace-index.ts';

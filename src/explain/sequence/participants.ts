@@ -1,7 +1,7 @@
 // The lifelines of a sequence diagram, and which one an event or a request belongs to.
 
-import type { TraceEvent } from '../../trace/event.ts';
-import { controllerOf } from '../../trace/fields.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { controllerOf } from '../../base/trace/fields.ts';
 import { controllerName, describeUser } from '../narrate/names.ts';
 import { type ApiRequest, isInteractive } from './request.ts';
 import type { TraceIndex } from './trace-index.ts';

@@ -1,10 +1,10 @@
 // Reads the API server's events of one span as a request with its etcd transactions and its response.
 
-import type { ObjectReference } from '../../env/trace.ts';
-import type { RequestFacts } from '../../env/trace-payloads/payloads.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import type { EventAt, TraceEvent, UnplacedEvent } from '../../trace/event.ts';
-import { subresourceOf } from '../../trace/intents.ts';
+import type { ObjectReference } from '../../base/env/trace.ts';
+import type { RequestFacts } from '../../base/env/trace-payloads/payloads.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { EventAt, TraceEvent, UnplacedEvent } from '../../base/trace/event.ts';
+import { subresourceOf } from '../../base/trace/intents.ts';
 
 export interface Transaction {
   write: EventAt<'write'>;

@@ -1,12 +1,12 @@
 // The rows of a sequence diagram and their wording. A row has at most one arrow on each side of the API server.
 
-import type { ObjectReference } from '../../env/trace.ts';
-import { statusText } from '../../lib/http/status-text.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import type { EventAt, TraceEvent } from '../../trace/event.ts';
-import { errorOf } from '../../trace/fields.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf } from '../../trace/intents.ts';
+import type { ObjectReference } from '../../base/env/trace.ts';
+import { statusText } from '../../base/lib/http/status-text.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { EventAt, TraceEvent } from '../../base/trace/event.ts';
+import { errorOf } from '../../base/trace/fields.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf } from '../../base/trace/intents.ts';
 import { withShortIds } from '../narrate/names.ts';
 import { actorOf, apiServer, etcd, type Participant } from './participants.ts';
 import {

@@ -1,10 +1,10 @@
 // Chooses the rows of an action's diagram. Whatever is shown is shown with its cause: a request with the decision that
 // sent it, that with the watch event that triggered it, and that with the write it reports.
 
-import { getOrInsert } from '../../lib/maps.ts';
-import { isDecision } from '../../trace/decisions.ts';
-import type { EventAt, TraceEvent } from '../../trace/event.ts';
-import { intentOf, isForEndpoints } from '../../trace/intents.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import { isDecision } from '../../base/trace/decisions.ts';
+import type { EventAt, TraceEvent } from '../../base/trace/event.ts';
+import { intentOf, isForEndpoints } from '../../base/trace/intents.ts';
 import { attribute, precedes } from './attribution.ts';
 import { type Conflict, conflictsInvolving, findConflicts, sourceOfVersion } from './conflicts.ts';
 import { actorOf, clientOf, type Participant, participant } from './participants.ts';

@@ -1,8 +1,8 @@
 import { beforeAll, expect, it } from 'vitest';
+import { isDecision } from '../../base/trace/decisions.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
 import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
-import { isDecision } from '../../trace/decisions.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
 import { buildSequence, type Sequence, type SequenceOptions } from './sequence.ts';
 import { describeRow, toMermaid } from './text.ts';
 import { TraceIndex } from './trace-index.ts';

@@ -1,6 +1,6 @@
 // The sequence diagram of one action, as data: its lifelines and its rows.
 
-import type { TraceEvent, UnplacedEvent } from '../../trace/event.ts';
+import type { TraceEvent, UnplacedEvent } from '../../base/trace/event.ts';
 import { fold } from './fold.ts';
 import { inCausalOrder } from './order.ts';
 import { apiServer, etcd, type Participant, participant } from './participants.ts';

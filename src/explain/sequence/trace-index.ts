@@ -1,12 +1,12 @@
 // Indexes the trace incrementally by span, revision and object, and groups the user's writes and faults into actions.
 // It leaves out heartbeats, so it reaches further back than the log does once that is trimmed.
 
-import { pushTo } from '../../lib/maps.ts';
-import type { EventAt, TraceEvent } from '../../trace/event.ts';
-import { userOf } from '../../trace/fields.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { isElected } from '../../trace/intents.ts';
-import { processChangeOf } from '../../trace/process-change.ts';
+import { pushTo } from '../../base/lib/maps.ts';
+import type { EventAt, TraceEvent } from '../../base/trace/event.ts';
+import { userOf } from '../../base/trace/fields.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { isElected } from '../../base/trace/intents.ts';
+import { processChangeOf } from '../../base/trace/process-change.ts';
 import { formatList } from '../explanation.ts';
 import { objectOf } from '../narrate/names.ts';
 import {

@@ -1,6 +1,6 @@
 // The type of a test case that follows a diagnosis's advice, and builders for its workloads.
 
-import type { SocketAddress } from '../../cri/inspection.ts';
+import type { SocketAddress } from '../../kubernetes/cri/inspection.ts';
 import { deployment, type Json } from './stuck-state.ts';
 
 /** Scripts run in the terminal's shell, in the case's own namespace, whose name is `$NS`. */

@@ -1,8 +1,8 @@
 // A cluster given as plain objects, with what its one node would report about each pod.
 
 import { addons } from '../../addons/registry.ts';
-import { addonStateKey } from '../../api/addon-state.ts';
-import { qualifiedKind, splitKind } from '../../api/qualified-kind.ts';
+import { qualifiedKind, splitKind } from '../../base/lib/qualified-kind.ts';
+import { addonStateKey } from '../../kubernetes/api/addon-state.ts';
 import type {
   ConnectionAttempt,
   ContainerStorage,
@@ -10,7 +10,7 @@ import type {
   LocalImage,
   PathAccess,
   PodInspection,
-} from '../../cri/inspection.ts';
+} from '../../kubernetes/cri/inspection.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../cluster-reader.ts';
 import { createClusterReader } from '../create-reader.ts';
 import { explain } from '../diagnose/diagnose.ts';

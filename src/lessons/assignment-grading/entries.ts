@@ -1,6 +1,6 @@
 // Turns the files that students hand in into the rows of a grade table.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { printable, type Score } from './outcome.ts';
 import { type FileContent, isProgramName, readProgram, readSubmission } from './submission-file.ts';
 

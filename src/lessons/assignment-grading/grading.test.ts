@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Runner, StageInfo } from '../../assignments/protocol.ts';
-import { version } from '../../lib/version.ts';
+import { version } from '../../base/lib/version.ts';
+import type { Runner, StageInfo } from '../../experiments/assignments/protocol.ts';
 import { isIgnored, readEntries } from './entries.ts';
 import { grade, gradesCsv } from './grading.ts';
 import { writeSubmission } from './submission-file.ts';

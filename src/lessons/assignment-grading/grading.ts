@@ -1,8 +1,8 @@
 // Reruns a class's submissions, all with the same seeds, and formats the results.
 
-import type { Failure, Runner, StageInfo } from '../../assignments/protocol.ts';
-import { type Random, randomInt } from '../../env/random.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { type Random, randomInt } from '../../base/env/random.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Failure, Runner, StageInfo } from '../../experiments/assignments/protocol.ts';
 import { formatCsv, withVersion } from '../progress/csv.ts';
 import type { Entry, StageGrade } from './entries.ts';
 import { failureTitle, lineOf, maxSeed, printable, roundScore, type Score } from './outcome.ts';

@@ -1,6 +1,6 @@
 // The wording of test results, and the seeds that users enter.
 
-import type { Failure, StageResult } from '../../assignments/protocol.ts';
+import type { Failure, StageResult } from '../../experiments/assignments/protocol.ts';
 
 export const maxSeed = 999_999_999;
 

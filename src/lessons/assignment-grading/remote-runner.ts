@@ -1,7 +1,7 @@
 // Runs assignments in a worker, which starts with the first call and is replaced after any problem.
 
 import * as Comlink from 'comlink';
-import type { Replay, Runner, StageInfo, StageResult, Submission } from '../../assignments/protocol.ts';
+import type { Replay, Runner, StageInfo, StageResult, Submission } from '../../experiments/assignments/protocol.ts';
 
 /**
  * The runner enforces its own limits on the program. This timeout catches hangs that the runner cannot interrupt, and

@@ -1,8 +1,8 @@
 // Programs and submission files (docs/contributing/storage-formats.md).
 // They hold no results, and are read as untrusted input.
 
-import { decodeText, decodeUnicode, isBinary } from '../../lib/encoding/unicode.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { decodeText, decodeUnicode, isBinary } from '../../base/lib/encoding/unicode.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { printable } from './outcome.ts';
 
 export type FileContent = Pick<Blob, 'size' | 'arrayBuffer'>;

@@ -1,6 +1,6 @@
 // Parses the `- check:` conditions of docs/teaching/lesson-format.md. A condition is data: it only reads.
 
-import { pathSteps } from '../../kubectl/advice/locate.ts';
+import { pathSteps } from '../../tools/kubectl/advice/locate.ts';
 
 /** Stands for the text in the task's answer field. */
 export const answerVariable = '$answer';

@@ -1,13 +1,13 @@
 // Evaluates conditions (condition.ts) against the cluster. A failure message states what was found.
 
-import { visitorHeader } from '../../api/endpoints/visitor.ts';
-import { apiPath } from '../../api/paths.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import { userOf } from '../../base/trace/fields.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
 import { awaitsInit } from '../../cluster/availability.ts';
 import { connectNode } from '../../cluster/node-client.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { userOf } from '../../trace/fields.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
+import { visitorHeader } from '../../kubernetes/api/endpoints/visitor.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import type { Check, Look, Verdict } from '../check.ts';
 import {
   answerVariable,

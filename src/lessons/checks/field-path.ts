@@ -1,7 +1,7 @@
 // Follows a condition's field path through an object, or through its schema.
 
-import { closest } from '../../kubectl/advice/finding.ts';
-import type { SchemaNode } from '../../kubectl/rest/openapi.ts';
+import { closest } from '../../tools/kubectl/advice/finding.ts';
+import type { SchemaNode } from '../../tools/kubectl/rest/openapi.ts';
 
 type Step = string | number;
 

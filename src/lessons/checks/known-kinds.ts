@@ -1,11 +1,11 @@
 // The kinds that a condition can name, with their schemas: built-in ones, those of add-ons, and those of CRDs.
 
 import { addons } from '../../addons/registry.ts';
-import type { CustomResourceDefinition } from '../../api/generated/types.ts';
-import { openApiV3 } from '../../api/openapi/openapi-v3.ts';
-import { resources } from '../../api/resources.ts';
-import type { Resource } from '../../kubectl/rest/discovery.ts';
-import { type Document, findKind, type Schema, SchemaNode } from '../../kubectl/rest/openapi.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/api/generated/types.ts';
+import { openApiV3 } from '../../kubernetes/api/openapi/openapi-v3.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import type { Resource } from '../../tools/kubectl/rest/discovery.ts';
+import { type Document, findKind, type Schema, SchemaNode } from '../../tools/kubectl/rest/openapi.ts';
 
 export interface KnownKind extends Resource {
   /** Absent if only its names are known. */

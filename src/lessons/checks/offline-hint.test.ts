@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { browserOffline } from '../../api/node-messages.ts';
+import { browserOffline } from '../../kubernetes/api/node-messages.ts';
 import type { Look } from '../check.ts';
 import { withOfflineHints } from './offline-hint.ts';
 

@@ -1,9 +1,9 @@
 // Adds the cause to a failed check's hint when a pod waits for an image that cannot be pulled offline. No check has to
 // know about this, so it also holds for a teacher's lessons.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { browserOffline, failedOffline } from '../../api/node-messages.ts';
-import { intentOf } from '../../trace/intents.ts';
+import { intentOf } from '../../base/trace/intents.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { browserOffline, failedOffline } from '../../kubernetes/api/node-messages.ts';
 import type { Look, Verdict } from '../check.ts';
 
 function imagesMissingOffline({ status }: Pod): string[] {

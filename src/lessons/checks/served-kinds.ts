@@ -1,15 +1,15 @@
 // Reads what the cluster knows about the kind that a condition names.
 
-import { apiPath } from '../../api/paths.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import {
   type AggregatedList,
   collectionPathOf,
   fromAggregated,
   match,
   type Resource,
-} from '../../kubectl/rest/discovery.ts';
+} from '../../tools/kubectl/rest/discovery.ts';
 import type { Look } from '../check.ts';
 import type { Condition } from './condition.ts';
 import { type KnownKind, kindsDefinedBy } from './known-kinds.ts';

@@ -1,10 +1,10 @@
 // Finds the mistakes in a condition that its syntax does not show: unknown kinds, fields and values.
 
-import { isQualifiedName, isValidLabelValue } from '../../api/names.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { apiVersionOf, match } from '../../kubectl/rest/discovery.ts';
-import type { Schema } from '../../kubectl/rest/openapi.ts';
-import { parseManifests } from '../../manifests/parse.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import { isQualifiedName, isValidLabelValue } from '../../kubernetes/api/names.ts';
+import { apiVersionOf, match } from '../../tools/kubectl/rest/discovery.ts';
+import type { Schema } from '../../tools/kubectl/rest/openapi.ts';
+import { parseManifests } from '../../tools/manifests/parse.ts';
 import type { Lesson } from '../format/format.ts';
 import { conditionNearMiss } from '../format/near-misses/condition.ts';
 import { answerVariable, type Comparison, type Condition, type FieldTest, type ObjectCondition } from './condition.ts';

@@ -2,8 +2,8 @@
 // references.ts then checks its IDs against the lessons and tasks.
 
 import { isMap } from 'yaml';
+import { parseReportUrl, reportUrlProblem } from '../../base/lib/report-url.ts';
 import { ownIdPrefix } from '../../cluster/browser/site.ts';
-import { parseReportUrl, reportUrlProblem } from '../../lib/report-url.ts';
 import { type ExamName, examNames } from '../exams/curricula.ts';
 import type { LessonError } from '../format/lesson-error.ts';
 import type { LessonWarning } from '../format/lesson-warning.ts';

@@ -2,7 +2,7 @@
 //
 // Invariant: the sandbox's own entries, such as its lesson's, are never changed.
 
-import type { ImageMap } from '../../cri/image-map.ts';
+import type { ImageMap } from '../../kubernetes/cri/image-map.ts';
 
 /** A setting of the sandbox: the entries of its image map that came from the course. */
 export const givenImageMapKey = 'course/image-map';

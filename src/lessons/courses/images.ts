@@ -1,8 +1,8 @@
 // Reads `images` and `imageMap` in course.yaml.
 
 import { limits } from '../../cluster/config/config.ts';
-import type { ImageMap } from '../../cri/image-map.ts';
-import { parseImageReference } from '../../cri/image-reference.ts';
+import type { ImageMap } from '../../kubernetes/cri/image-map.ts';
+import { parseImageReference } from '../../kubernetes/cri/image-reference.ts';
 import { type PathEntry, readPath } from './paths.ts';
 import type { Field, YamlReader } from './yaml-reader.ts';
 

@@ -1,8 +1,8 @@
 // Loads the page's course: the one that the site publishes, or else Drydock's own.
 
+import { download } from '../../base/env/download.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { siteCourse } from '../../cluster/browser/site.ts';
-import { download } from '../../env/download.ts';
-import { messageOf } from '../../lib/errors.ts';
 import type { PublishedCourse } from './published.ts';
 
 let loading: Promise<PublishedCourse> | undefined;

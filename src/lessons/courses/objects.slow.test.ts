@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { sleep } from '../../env/clock.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import { sleep } from '../../base/env/clock.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { onSimulatedCluster, smallConfig } from '../testing/simulated.ts';
 import { createCourseObjects, type ObjectHost } from './objects.ts';
 

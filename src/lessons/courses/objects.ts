@@ -3,10 +3,10 @@
 // Invariants: each object is created once, and nothing that the learner has written is overwritten. The record of what
 // was created is itself an object, so it stays true in copies, links, forks and restored etcd snapshots.
 
-import type { ConfigMap } from '../../api/generated/types.ts';
-import { isUserModified } from '../../kubectl/export/objects.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import type { ConfigMap } from '../../kubernetes/api/generated/types.ts';
+import { isUserModified } from '../../tools/kubectl/export/objects.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { waitForNodes } from '../runner/lifecycle.ts';
 import type { Output, Player } from '../runner/play.ts';
 import { type CourseObject, objectId } from './published.ts';

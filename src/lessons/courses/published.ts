@@ -1,9 +1,9 @@
 // A course as the page loads it: the JSON file that `drydock export --course` writes.
 
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
 import type { Texts } from '../../cluster/learner/imported-lesson.ts';
-import type { ImageMap } from '../../cri/image-map.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import type { ImageMap } from '../../kubernetes/cri/image-map.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import type { ExamName } from '../exams/curricula.ts';
 import { type Course, courseFormat } from './format.ts';
 import { imageMapOf } from './images.ts';

@@ -1,9 +1,9 @@
 // Reads typed values from course.yaml with their lines, and collects the errors.
 
 import { Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
-import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
 import { closestMatch } from '../../explain/explanation.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
+import { parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
 import { LessonError } from '../format/lesson-error.ts';
 import type { LessonWarning } from '../format/lesson-warning.ts';
 import { cutValues } from '../format/near-misses/yaml.ts';

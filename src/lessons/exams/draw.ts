@@ -1,7 +1,7 @@
 // The tasks that were drawn for an exam sitting, as its sandbox stores them (docs/contributing/storage-formats.md).
 // The set-up runs only once, so the text, marks and solutions must still match it if the teacher later changes a task.
 
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import type { ExamName } from './curricula.ts';
 import type { PaperTask } from './paper.ts';
 import { chooseValues, createTask } from './task.ts';

@@ -1,8 +1,8 @@
 // Marking with a fake cluster. marking.integration.test.ts uses a simulated one.
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { slowStartCondition } from '../../api/slow-start.ts';
-import type { Clock } from '../../env/clock.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { slowStartCondition } from '../../kubernetes/api/slow-start.ts';
 import type { Check } from '../check.ts';
 import { type Mark, markPaper } from './marking.ts';
 import { countUnchecked, withRemarked } from './result.ts';

@@ -1,9 +1,9 @@
 // Marks exam tasks by the current state of the cluster and of the home directory.
 
-import { awaitsSlowStart, elapsedWithoutSlowStart, slowStartDelay } from '../../api/emulation.ts';
-import type { Pod } from '../../api/generated/types.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import { elapsedSince, type Instant, instantOf } from '../../lib/async/date-steps.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { elapsedSince, type Instant, instantOf } from '../../base/lib/async/date-steps.ts';
+import { awaitsSlowStart, elapsedWithoutSlowStart, slowStartDelay } from '../../kubernetes/api/emulation.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { type Check, isReady, isUndecided, lookAt, undecided } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import type { ExamHost } from './set-up.ts';

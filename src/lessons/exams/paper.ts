@@ -1,8 +1,8 @@
 // Draws a paper from a bank of tasks. Tasks are ranked by a hash of the seed and their ID, so a new task changes only
 // the papers in which it ranks high.
 
+import { randomInt } from '../../base/env/random.ts';
 import { type ClusterConfig, kubeadmConfig } from '../../cluster/config/config.ts';
-import { randomInt } from '../../env/random.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
 import { curricula, type ExamName } from './curricula.ts';
 import { faultOf, isClusterFault, isNodeFault } from './faults.ts';

@@ -1,6 +1,6 @@
 import { expect, vi } from 'vitest';
 import { loadTaskFolder } from '../../../scripts/lib/lesson-folders.ts';
-import { fullOnly, releaseOnly, skipIf } from '../../lib/testing/skip.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../base/lib/testing/skip.ts';
 import { type Mark, markTask } from './marking.ts';
 import { createPaper } from './paper.ts';
 import { giveUp, isRepair, markWithRepairs, type Repair } from './repair.ts';

@@ -2,9 +2,9 @@
 //
 // Invariant: a task's marks are stored before its repair begins and never change, so a repair earns no points.
 
+import { since } from '../../base/lib/async/date-steps.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { connectNode } from '../../cluster/node-client.ts';
-import { since } from '../../lib/async/date-steps.ts';
-import { isObject } from '../../lib/is-object.ts';
 import { isUndecided } from '../check.ts';
 import { enableLessonAddons } from '../runner/lifecycle.ts';
 import { type Fault, faultOf, faults } from './faults.ts';

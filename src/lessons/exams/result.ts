@@ -1,7 +1,7 @@
 // A paper's stored result (docs/contributing/storage-formats.md).
 // It includes the texts, so it outlives changes to the tasks.
 
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { isUndecided } from '../check.ts';
 import { type ExtraTime, readExtraTime } from './extra-time.ts';
 import type { Mark } from './marking.ts';

@@ -1,13 +1,13 @@
 // Sets up the tasks of a paper in a new cluster. It is not idempotent: after an interruption, start with another
 // cluster.
 
-import type { Node } from '../../api/generated/types.ts';
-import { apiPath } from '../../api/paths.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import type { ShellFiles } from '../../base/files/shell-files.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Clock } from '../../env/clock.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import type { ShellFiles } from '../../files/shell-files.ts';
-import { messageOf } from '../../lib/errors.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import { lookAt } from '../check.ts';
 import { applyStartState, enableLessonAddons, waitForNodes } from '../runner/lifecycle.ts';
 import type { Commands, Player } from '../runner/play.ts';

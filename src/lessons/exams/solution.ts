@@ -1,6 +1,6 @@
 // A task's solution as the candidate reads it afterwards.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { type Action, parseActions } from '../format/actions.ts';
 import type { ExamTask } from './task.ts';
 

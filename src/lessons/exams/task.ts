@@ -1,8 +1,8 @@
 // One variation of an exam task: its template with the values filled in, parsed as a lesson.
 
-import { pick, type Random, seededRandom } from '../../env/random.ts';
-import { crc32 } from '../../lib/encoding/checksum.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
+import { pick, type Random, seededRandom } from '../../base/env/random.ts';
+import { crc32 } from '../../base/lib/encoding/checksum.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
 import type { Check } from '../check.ts';
 import { checksOf } from '../checks/evaluate.ts';
 import { parseActions } from '../format/actions.ts';

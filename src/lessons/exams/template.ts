@@ -1,9 +1,9 @@
 // An exam task before its values are chosen: a lesson folder whose front matter has `domains` (docs/teaching/exams.md).
 
 import { isMap, visit } from 'yaml';
-import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
 import type { Check, Look } from '../check.ts';
 import type { TextLanguage } from '../courses/language.ts';
 import { outline } from '../format/format.ts';

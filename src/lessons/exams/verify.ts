@@ -1,12 +1,12 @@
 // Verifies exam tasks and papers on a cluster. Each function rejects with the first problem that it finds.
 
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { shuffled } from '../../base/env/random.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import { scriptMode } from '../../base/files/mode.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { type Clock, sleep } from '../../env/clock.ts';
-import { shuffled } from '../../env/random.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { scriptMode } from '../../files/mode.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { parseActions } from '../format/actions.ts';
 import { LessonError, ScriptError } from '../format/lesson-error.ts';
 import { warningsOf } from '../format/warnings.ts';

@@ -1,7 +1,7 @@
 // Parses the action scripts of docs/teaching/lesson-format.md: solution/steps.txt, ways/, wrong/ and start/.
 
-import { attempt } from '../../lib/errors.ts';
-import { type RouterFaults, readRouterFaults } from '../../network/underlay.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { type RouterFaults, readRouterFaults } from '../../nodes/network/underlay.ts';
 import type { Lesson, LessonFile } from './format.ts';
 import { LessonError } from './lesson-error.ts';
 

@@ -2,7 +2,7 @@
 // A parsed lesson has at least one step, and unique task IDs.
 
 import { Lexer, type Links } from 'marked';
-import { plainLines } from '../../lib/encoding/text.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
 import type { TextLanguage } from '../courses/language.ts';
 import type { KillercodaScenario } from '../killercoda/scenario.ts';
 import { type FrontMatter, parseFrontMatter } from './front-matter.ts';

@@ -2,10 +2,10 @@
 
 import { Document, isAlias, isMap } from 'yaml';
 import { listedAddons } from '../../addons/registry.ts';
-import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
 import { type ClusterConfig, limits } from '../../cluster/config/config.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { lineAt } from '../../lib/line-at.ts';
+import { parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';
 import { LessonError } from './lesson-error.ts';
 

@@ -1,8 +1,8 @@
 // Finds the container images that manifests, commands and Dockerfiles name, and those of them that no node has.
 
-import { type ImageMap, mappedImage } from '../../cri/image-map.ts';
-import { formatImageReference, parseImageReference } from '../../cri/image-reference.ts';
-import { lineAt } from '../../lib/line-at.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
+import { type ImageMap, mappedImage } from '../../kubernetes/cri/image-map.ts';
+import { formatImageReference, parseImageReference } from '../../kubernetes/cri/image-reference.ts';
 
 /** Captures an image reference in YAML, a flag, a Dockerfile, a pull command or a variable such as APP_IMAGE. */
 export const imagePattern =

@@ -2,8 +2,8 @@
 // Their IDs start with "~", so they cannot shadow a bundled lesson. Their checks are conditions: none of their code
 // runs. A folder with an index.json is a Killercoda scenario, whose scripts run only after consent (cluster-plan.ts).
 
+import { messageOf } from '../../base/lib/errors.ts';
 import { type ImportedLesson, splitLessons, type Texts } from '../../cluster/learner/imported-lesson.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { variationsOf } from '../exams/task.ts';
 import { isExamTask, readTemplate, type TaskTemplate } from '../exams/template.ts';
 import { readScenario } from '../killercoda/read.ts';

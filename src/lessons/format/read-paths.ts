@@ -1,6 +1,6 @@
 // Guesses which of the terminal's files an action reads. Patterns, text and paths in containers are not among them.
 
-import { commandsOf, redirectsOf, wordsOf } from '../../lib/shell-commands.ts';
+import { commandsOf, redirectsOf, wordsOf } from '../../base/lib/shell-commands.ts';
 import type { Action } from './actions.ts';
 
 const readsNoLocalFiles = /^(echo|printf|ssh|(docker|podman) (run|exec)|kubectl logs) /;

@@ -1,8 +1,8 @@
 // Finds the links and images in Markdown.
 
 import { type MarkedToken, marked } from 'marked';
-import { plainLines } from '../../lib/encoding/text.ts';
-import { lineAt } from '../../lib/line-at.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
 import { sourceLines } from './source-lines.ts';
 
 export interface Reference {

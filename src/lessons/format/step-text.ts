@@ -2,7 +2,7 @@
 // The syntax is in docs/teaching/lesson-format.md.
 // Stored answers are keyed by a question's index in `blocks`, so the way that text splits into blocks must not change.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { type Condition, parseCondition } from '../checks/condition.ts';
 import { LessonError } from './lesson-error.ts';
 import { type SourceLine, withoutComment } from './source-lines.ts';

@@ -1,8 +1,8 @@
 // Finds likely mistakes in a lesson that still opens, such as a malformed task or a link to a missing file.
 
-import { parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
-import { attempt } from '../../lib/errors.ts';
-import { lineAt } from '../../lib/line-at.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
+import { parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
 import { answerVariable } from '../checks/condition.ts';
 import { isExamTask, variableNames } from '../exams/template.ts';
 import { outline, parseLesson } from './format.ts';

@@ -1,9 +1,9 @@
 // The commands and images that the page's nodes have.
 
-import { parseImageReference } from '../../cri/image-reference.ts';
-import type { FetchFile } from '../../env/download.ts';
-import { BundledRegistry } from '../../image-store/bundled-registry.ts';
-import { chooseImage } from '../../image-store/catalogue.ts';
+import type { FetchFile } from '../../base/env/download.ts';
+import { parseImageReference } from '../../kubernetes/cri/image-reference.ts';
+import { BundledRegistry } from '../../nodes/image-store/bundled-registry.ts';
+import { chooseImage } from '../../nodes/image-store/catalogue.ts';
 import { defaultAliases, hasCommand } from '../../shell/registry.ts';
 import { nodePrograms } from './node-programs.ts';
 import type { Available } from './requirements.ts';

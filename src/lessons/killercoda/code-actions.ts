@@ -3,7 +3,7 @@
 //   <button data-keys=JSON>     types in the visible terminal; with data-on="idle", in one that runs nothing
 //   <button data-copy="ls">     copies to the clipboard
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { workerNode } from './scenario.ts';
 
 const escapeKey = '\x1b';

@@ -1,6 +1,6 @@
 // What scenarios expect of Killercoda's machines, beyond a kubeadm-style cluster.
 
-import { volumeAnnotations } from '../../client/component-helpers/volumes.ts';
+import { volumeAnnotations } from '../../kubernetes/client/component-helpers/volumes.ts';
 import { loginNode, workerNode } from './scenario.ts';
 import { runLimited, type ScriptIo } from './scripts.ts';
 

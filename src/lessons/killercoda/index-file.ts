@@ -1,10 +1,10 @@
 // Parses a scenario's index.json, and finds the files that it refers to.
 
+import { messageOf } from '../../base/lib/errors.ts';
+import { compileGlob } from '../../base/lib/glob.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
 import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { compileGlob } from '../../lib/glob.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { lineAt } from '../../lib/line-at.ts';
 import { LessonError } from '../format/lesson-error.ts';
 
 const limits = { steps: 200, assets: 200, pattern: 200 };

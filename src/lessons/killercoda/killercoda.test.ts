@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 // Loaded ahead, so that the scripts start before their time limit.
 import '../../shell/shell.ts';
 import { parseLesson } from '../format/format.ts';

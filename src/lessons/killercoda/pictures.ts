@@ -1,7 +1,7 @@
 // Finds the pictures that come with a scenario. Others are never loaded, because that would contact their servers.
 
+import { attempt } from '../../base/lib/errors.ts';
 import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
-import { attempt } from '../../lib/errors.ts';
 import { referencesOf } from '../format/references.ts';
 import { binaryMark } from './scenario.ts';
 

@@ -1,9 +1,9 @@
 // Builds a lesson from the files of a Killercoda or Katacoda scenario.
 
-import { emulationName } from '../../api/emulation.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { nodeMemory } from '../../cluster/config/node-resources.ts';
 import { resolvePath } from '../../cluster/learner/imported-lesson.ts';
+import { emulationName } from '../../kubernetes/api/emulation.ts';
 import type { Lesson, Step } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';
 import { lessonClusters } from '../runner/own-cluster.ts';

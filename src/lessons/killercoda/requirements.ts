@@ -2,9 +2,9 @@
 // computed at run time are not found.
 
 import { describeInstaller, findInstaller, isKnownRepository } from '../../addons/installer-registry.ts';
-import { attempt } from '../../lib/errors.ts';
-import { isUnder, scenarioDomains } from '../../lib/http/restricted-egress.ts';
-import { nodesOf, wordsOf } from '../../lib/shell-commands.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { isUnder, scenarioDomains } from '../../base/lib/http/restricted-egress.ts';
+import { nodesOf, wordsOf } from '../../base/lib/shell-commands.ts';
 import type { Lesson } from '../format/format.ts';
 import { imagePattern } from '../format/image-names.ts';
 import { scriptsOf } from './scenario.ts';

@@ -1,8 +1,8 @@
 // The scripts of a scenario in progress. Each step's set-up runs once, in order, when that step or a later one is
 // opened. Verification runs only on request, because it may change the cluster, and never during set-up.
 
-import { Serial } from '../../lib/async/serial.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { prepareEnvironment } from './environment.ts';
 import { type KillercodaScenario, type Script, timeLimits } from './scenario.ts';
 import {

@@ -2,13 +2,13 @@
 //
 // Invariants: a script and its background jobs end at the time limit; only the end of its output is kept.
 
-import { timeoutSignal } from '../../env/clock.ts';
-import { scriptMode } from '../../files/mode.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { streamOf, toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { scriptMode } from '../../base/files/mode.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { bytesOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { streamOf, toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { noticesFile, type ShellIo } from '../../shell/command.ts';
 import { runShell } from '../../shell/run-shell.ts';
 import { type Asset, loginNode, type Script, timeLimits } from './scenario.ts';

@@ -2,7 +2,7 @@
 // string (```bash+exec+interrupt), where code-actions.ts finds it. Katacoda's quizzes become questions and tasks.
 
 import { Lexer, marked } from 'marked';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { parseCondition } from '../checks/condition.ts';
 import type { Step } from '../format/step-text.ts';
 import { loginNode, workerNode } from './scenario.ts';

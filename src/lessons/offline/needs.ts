@@ -3,10 +3,10 @@
 
 import type { ManifestContext } from '../../addons/addon.ts';
 import { addons, withDependencies } from '../../addons/registry.ts';
-import { emulationName, emulatorImage } from '../../api/emulation.ts';
 import type { OfflineNeeds } from '../../cluster/browser/offline-content.ts';
-import { type ImageMap, mappedImage } from '../../cri/image-map.ts';
-import { componentImages } from '../../kubeadm/files/layout.ts';
+import { componentImages } from '../../cluster/kubeadm-files/layout.ts';
+import { emulationName, emulatorImage } from '../../kubernetes/api/emulation.ts';
+import { type ImageMap, mappedImage } from '../../kubernetes/cri/image-map.ts';
 import type { PublishedCourse } from '../courses/published.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { imageUses } from '../format/image-names.ts';

@@ -1,11 +1,11 @@
 // The core path against the images that are built. The lessons' scenarios check that no image is overlooked.
 
 import { expect } from 'vitest';
-import { BundledRegistry } from '../../image-store/bundled-registry.ts';
-import { blobsOfImages, entryOf } from '../../image-store/image-blobs.ts';
-import { skipIf } from '../../lib/testing/skip.ts';
-import { downloadManifest } from '../../machine/image.ts';
-import { fetchPublic, noImage } from '../../machine/testing/image.ts';
+import { skipIf } from '../../base/lib/testing/skip.ts';
+import { BundledRegistry } from '../../nodes/image-store/bundled-registry.ts';
+import { blobsOfImages, entryOf } from '../../nodes/image-store/image-blobs.ts';
+import { downloadManifest } from '../../nodes/machine/image.ts';
+import { fetchPublic, noImage } from '../../nodes/machine/testing/image.ts';
 import { bundledCourse } from '../courses/bundled.ts';
 import { missingImages } from '../format/image-names.ts';
 import { lessonIds, lessonText, loadLesson } from '../library.ts';

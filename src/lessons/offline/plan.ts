@@ -1,8 +1,8 @@
 // What a selection of lessons needs in order to work offline.
 
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { type OfflineContent, type OfflineFile, withoutDuplicates } from '../../cluster/browser/offline-content.ts';
-import { entryOf } from '../../image-store/image-blobs.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { entryOf } from '../../nodes/image-store/image-blobs.ts';
 import { loadCourse } from '../courses/load.ts';
 import { isOwnId } from '../courses/own-id.ts';
 import { missingImages } from '../format/image-names.ts';

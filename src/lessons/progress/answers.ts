@@ -1,9 +1,9 @@
 // Orders a question's choices for a learner, grades an answer, and tallies a class's answers.
 
+import { seededRandom, shuffled } from '../../base/env/random.ts';
+import { fnvOffsetBasis, fnvPrime } from '../../base/lib/encoding/fnv.ts';
 import type { Progress } from '../../cluster/learner/progress.ts';
 import type { Answer } from '../../cluster/learner/work.ts';
-import { seededRandom, shuffled } from '../../env/random.ts';
-import { fnvOffsetBasis, fnvPrime } from '../../lib/encoding/fnv.ts';
 import { answersTo, type QuestionKey } from './revisions.ts';
 
 type Choices = readonly { right: boolean }[];

@@ -3,7 +3,7 @@
 // Invariant: files with different names or different IDs are never merged. In earlier releases an ID was a browser's,
 // so two people can share one.
 
-import { nameKey } from '../../lib/person-name.ts';
+import { nameKey } from '../../base/lib/person-name.ts';
 import type { LessonSummary } from '../render/view.ts';
 import type { ProgressFile } from './progress-file.ts';
 import { newestFirst, type Student, startTimesOf, studentOf } from './student.ts';

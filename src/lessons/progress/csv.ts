@@ -1,6 +1,6 @@
 // Formats the tables that teachers open in a spreadsheet.
 
-import { version } from '../../lib/version.ts';
+import { version } from '../../base/lib/version.ts';
 
 export type Cell = string | number;
 

@@ -1,7 +1,7 @@
 // progress.csv: a class's progress as a table for a spreadsheet. Its columns depend only on the lessons' IDs and order,
 // and not on what students have done.
 
-import { version } from '../../lib/version.ts';
+import { version } from '../../base/lib/version.ts';
 import type { LessonSummary } from '../render/view.ts';
 import { isCorrect } from './answers.ts';
 import { type ClassStudent, warningsOf } from './class-list.ts';

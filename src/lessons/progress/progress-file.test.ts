@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { version } from '../../base/lib/version.ts';
 import { noWork } from '../../cluster/learner/work.ts';
 import { readReport } from '../../cluster/learner/work-report.ts';
-import { version } from '../../lib/version.ts';
 import type { LessonSummary } from '../render/view.ts';
 import { classList, classOf, warningsOf } from './class-list.ts';
 import { progressCsv } from './gradebook.ts';

@@ -1,11 +1,11 @@
 // Writes and reads the progress files that students hand in. They are untrusted: only well-typed values are read.
 
+import { decodeUnicode } from '../../base/lib/encoding/unicode.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { fieldsOf } from '../../cluster/learner/fields.ts';
 import { sourceTag } from '../../cluster/learner/imported-id.ts';
 import type { Work } from '../../cluster/learner/work.ts';
 import { readReport, reportOf, type WorkReport } from '../../cluster/learner/work-report.ts';
-import { decodeUnicode } from '../../lib/encoding/unicode.ts';
-import { isObject } from '../../lib/is-object.ts';
 import { printable } from '../assignment-grading/outcome.ts';
 import { type ExtraTime, readExtraTime } from '../exams/extra-time.ts';
 import type { LessonSummary } from '../render/view.ts';

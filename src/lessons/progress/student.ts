@@ -3,8 +3,8 @@
 // Invariants: the order of the files does not matter, and a further file takes nothing away. Whatever the course has no
 // place for is listed in `uncounted`.
 
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { type Answer, byTime, mergeWork, noWork, type Work } from '../../cluster/learner/work.ts';
-import { pluralize } from '../../lib/pluralize.ts';
 import { printable } from '../assignment-grading/outcome.ts';
 import { extraTimeLabel } from '../exams/extra-time.ts';
 import { paperTitle, parsePaperId } from '../exams/paper-id.ts';

@@ -3,7 +3,7 @@
 
 import DOMPurify from 'dompurify';
 import { Lexer, Parser } from 'marked';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
 import { pictureName, rasterUrl } from '../killercoda/pictures.ts';
 import { binaryMark } from '../killercoda/scenario.ts';
 import { renderDiagram } from './diagram.ts';

@@ -6,7 +6,7 @@
 
 import DOMPurify from 'dompurify';
 import { Lexer, Parser } from 'marked';
-import { attempt } from '../../lib/errors.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import type { Lesson } from '../format/format.ts';
 import { imagePath } from '../format/images.ts';
 import { addCodeActions } from '../killercoda/code-actions.ts';

@@ -1,9 +1,9 @@
 // Decides when an action of the learner counts as a failed attempt at the open tasks.
 
-import type { Pod } from '../../api/generated/types.ts';
+import { instantOf } from '../../base/lib/async/date-steps.ts';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { instantOf } from '../../lib/async/date-steps.ts';
-import { isYours, type TraceEvent } from '../../trace/event.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { hasOnlyHollowNodes, isKill, isUndecided, lookAt, slowStartIn } from '../check.ts';
 import type { TaskView } from '../render/view.ts';
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import type { ExploreHost } from '../../explore/host.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
 import { type ExploredProgram, isUndecided } from '../check.ts';
 import { BackgroundSearches } from './background-searches.ts';
 import type { SearchRequest } from './explore-program.ts';

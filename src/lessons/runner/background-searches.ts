@@ -3,9 +3,9 @@
 //
 // Invariant: only the searches of the latest text are kept or continued.
 
-import { loadModule } from '../../env/load-module.ts';
-import type { ExploreHost } from '../../explore/host.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
 import { type ExploredProgram, undecided } from '../check.ts';
 import type { AttemptHost } from './attempts.ts';
 import type { SearchRequest } from './explore-program.ts';

@@ -3,7 +3,7 @@
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { baseId } from '../../cluster/learner/imported-id.ts';
 import { courseClusterMark } from '../../cluster/sandbox/kinds.ts';
-import { digestOf } from '../../image-store/bundled-registry.ts';
+import { digestOf } from '../../nodes/image-store/bundled-registry.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import type { Requirements } from '../killercoda/requirements.ts';
 import { loginNode, scriptsOf } from '../killercoda/scenario.ts';

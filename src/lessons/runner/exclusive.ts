@@ -1,8 +1,8 @@
 // Serializes the starts of lessons on a cluster: a lesson can be reopened while its last start is still ending.
 
+import { Serial } from '../../base/lib/async/serial.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { getOrInsert } from '../../lib/maps.ts';
 
 const queues = new WeakMap<Cluster, Serial>();
 

@@ -1,11 +1,11 @@
 // Tries every single fault on a lesson's program, as `explore --faults=1` does.
 
-import type { Replay } from '../../assignments/protocol.ts';
-import type { KubernetesObject } from '../../client/index.ts';
-import { realNow } from '../../env/scaled-clock.ts';
-import type { ExploreHost } from '../../explore/host.ts';
-import { search } from '../../explore/search.ts';
-import { parseDocuments } from '../../kubectl/resource/documents.ts';
+import { realNow } from '../../base/env/scaled-clock.ts';
+import type { Replay } from '../../experiments/assignments/protocol.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
+import { search } from '../../experiments/explore/search.ts';
+import type { KubernetesObject } from '../../kubernetes/client/index.ts';
+import { parseDocuments } from '../../tools/kubectl/resource/documents.ts';
 import type { ExploredProgram } from '../check.ts';
 import type { LessonFile } from '../format/format.ts';
 

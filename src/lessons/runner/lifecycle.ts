@@ -2,10 +2,10 @@
 
 import { addonClient, enableAddons, waitForAddons } from '../../addons/manager/operations.ts';
 import { findAddon } from '../../addons/registry.ts';
-import type { Node } from '../../api/generated/types.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { waitForProxiesAnnotation } from '../../proxy/annotations.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { Node } from '../../kubernetes/api/generated/types.ts';
+import { waitForProxiesAnnotation } from '../../kubernetes/proxy/annotations.ts';
 import { hasOnlyHollowNodes, isReady, lookAt } from '../check.ts';
 import { type Action, parseActions } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';

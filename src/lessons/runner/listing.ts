@@ -1,7 +1,7 @@
 // A solution as the learner reads it: commands that can be typed, and the files that they need.
 
-import { absolute, dirname } from '../../files/path.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { absolute, dirname } from '../../base/files/path.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import type { Action, Command } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { pathsReadBy } from '../format/read-paths.ts';

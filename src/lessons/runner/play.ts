@@ -1,7 +1,7 @@
 // Runs action scripts (actions.ts) against a cluster.
 
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { hasOnlyHollowNodes } from '../check.ts';
 import type { Action } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';

@@ -1,6 +1,6 @@
 // Rebuilds a half-finished lesson in a cluster that lacks the results of its passed tasks.
 
-import { monotonic } from '../../lib/async/date-steps.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import type { Lesson } from '../format/format.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { slowStartCondition } from '../../api/slow-start.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { slowStartCondition } from '../../kubernetes/api/slow-start.ts';
 import type { Check, Verdict } from '../check.ts';
 import { readFolder } from '../format/folder.ts';
 import { memoryRecords } from '../testing/record-host.ts';

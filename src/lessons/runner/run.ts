@@ -2,8 +2,8 @@
 //
 // A task is checked once its step has been opened, and stays passed. Checks never overlap.
 
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { type Check, isUndecided, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import { withOfflineHints } from '../checks/offline-hint.ts';

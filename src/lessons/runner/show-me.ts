@@ -3,9 +3,9 @@
 // Invariants: the tasks are marked as shown before the view holds their solution. Only `save` and `apply` change
 // anything, and of the learner's files only those that are listed: commands run on copies.
 
+import { loadModule } from '../../base/env/load-module.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { type Action, taskOf } from '../format/actions.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { LessonError } from '../format/lesson-error.ts';

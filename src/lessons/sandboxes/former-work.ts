@@ -1,6 +1,8 @@
 // A learner's work in a sandbox that its lesson no longer opens in: the lesson's cluster has changed, or an earlier
 // release removed the lesson from a shared sandbox.
 
+import type { FileTree } from '../../base/files/file-tree.ts';
+import { lessonStash, pathOf } from '../../base/files/path.ts';
 import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
 import {
   configOf,
@@ -11,9 +13,7 @@ import {
   withSandboxFiles,
   writeStored,
 } from '../../cluster/storage/index.ts';
-import type { ImageMap } from '../../cri/image-map.ts';
-import type { FileTree } from '../../files/file-tree.ts';
-import { lessonStash, pathOf } from '../../files/path.ts';
+import type { ImageMap } from '../../kubernetes/cri/image-map.ts';
 import { givenImageMapKey, ownImageMap } from '../courses/image-map.ts';
 import { storageId } from '../progress/former-ids.ts';
 import { type ClusterPlan, ownerFor } from '../runner/cluster-plan.ts';

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { lessonStash } from '../../base/files/path.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { attemptOf, recordOfWork } from '../../cluster/learner/progress.ts';
 import { isLessonSandbox, type Sandbox } from '../../cluster/sandbox/kinds.ts';
@@ -13,7 +14,6 @@ import { mayUseLocalServer } from '../../cluster/storage/sandboxes/trust.ts';
 import { stubBrowser, unstubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { addEntry } from '../../cluster/storage/testing/entries.ts';
 import { openPage } from '../../cluster/storage/testing/page.ts';
-import { lessonStash } from '../../files/path.ts';
 import { LessonRecord, progressKey } from '../progress/record.ts';
 import { findFormerWork } from './former-work.ts';
 import { chooseCopy, ensureLessonSandbox, formerSandboxOf, otherCopies, placeLesson } from './placement.ts';

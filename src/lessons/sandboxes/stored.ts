@@ -1,11 +1,11 @@
 // Reads and writes a lesson's records in any of the learner's sandboxes.
 
+import { wallNow } from '../../base/env/scaled-clock.ts';
 import { baseId } from '../../cluster/learner/imported-id.ts';
 import { lessonStateKey, readLessonState } from '../../cluster/learner/lesson-state.ts';
 import { lessonKey } from '../../cluster/learner/progress.ts';
 import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { currentSandbox, lessonProgress, readStored, storedKeys, writeStored } from '../../cluster/storage/index.ts';
-import { wallNow } from '../../env/scaled-clock.ts';
 import { currentId } from '../progress/former-ids.ts';
 import { LessonRecord, type RecordHost } from '../progress/record.ts';
 import type { LessonSummary } from '../render/view.ts';

@@ -1,10 +1,10 @@
 // Runs the programs of bundled lessons on a simulated cluster, in this thread.
 
+import type { Running } from '../../base/env/env.ts';
 import type { UserProgram, UserPrograms } from '../../cluster/cluster.ts';
 import { adminUser, apiServerUrl, tokenOf } from '../../cluster/config/plan.ts';
 import type { SimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { runProgram } from '../../cluster/user-code/run-program.ts';
-import type { Running } from '../../env/env.ts';
 
 export function simulatedPrograms(cluster: SimulatedCluster): UserPrograms {
   const entries = new Map<string, { program: UserProgram; running: Promise<Running> }>();

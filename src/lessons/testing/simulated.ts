@@ -1,11 +1,11 @@
 // Runs a lesson's scenario on a simulated cluster with hollow nodes: virtual time, one seed.
 
+import { runNested } from '../../base/env/simulated/nested.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../../cluster/config/config.ts';
 import type { SimulatedCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { onReadyCluster } from '../../cluster/in-process/ready-cluster.ts';
-import { runNested } from '../../env/simulated/nested.ts';
-import { localHost } from '../../explore/local-host.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { localHost } from '../../experiments/explore/local-host.ts';
 import type { Check, ExploredProgram } from '../check.ts';
 import type { Lesson, LessonFile } from '../format/format.ts';
 import { exploreProgram, type SearchRequest } from '../runner/explore-program.ts';

@@ -1,12 +1,12 @@
 // Runs the commands of action scripts without a page. They reach only the cluster and the files that they are given.
 
+import type { Clock } from '../../base/env/clock.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import type { ShellFiles } from '../../base/files/shell-files.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Clock } from '../../env/clock.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import type { ShellFiles } from '../../files/shell-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import { runKubectl, runShell } from '../../shell/index.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import type { LessonFile } from '../format/format.ts';
 import type { Commands } from '../runner/play.ts';
 

@@ -1,11 +1,11 @@
 // Runs a scenario (scenarios.ts). No task may pass when its step starts, a mistake must fail with the expected hint,
 // and a solution must pass all tasks. In a "Show me" scenario, the solution is typed as that button lists it.
 
-import type { CoreV1Event, ObjectMeta } from '../../api/generated/types.ts';
-import { portabilityReason } from '../../api/portability.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
 import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import type { CoreV1Event, ObjectMeta } from '../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { type Check, lookAt, newestEvent } from '../check.ts';
 import { runChecks } from '../checks/evaluate.ts';
 import type { Action } from '../format/actions.ts';

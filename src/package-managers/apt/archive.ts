@@ -1,12 +1,12 @@
 // Sources of .deb files: Debian's archive, within the package mirror's limits, or the copy that a course brings along.
 // Invariant: nothing from Debian's archive is used or cached unless a release key vouches for its SHA-256.
 
-import { buildWithDocker } from '../../api/docker-nodes.ts';
-import { digestOf } from '../../image-store/bundled-registry.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { buildWithDocker } from '../../kubernetes/api/docker-nodes.ts';
+import { digestOf } from '../../nodes/image-store/bundled-registry.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { type Client, limits, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import { field, indexText, PackageIndex, sizeField } from './deb.ts';
 import { debianLimits } from './limits.ts';

@@ -1,6 +1,6 @@
 // The packages that need no mirror: the image drydock.dev/debian-packages, to which a course adds a layer of .deb files.
 
-import type { Bytes, Entry } from '../../image-store/file-tree.ts';
+import type { Bytes, Entry } from '../../nodes/image-store/file-tree.ts';
 import type { Repository } from './archive.ts';
 import { field, PackageIndex } from './deb.ts';
 import type { Unpacked } from './unpack.ts';

@@ -1,11 +1,11 @@
 // Runs apt-get, apt and apk for the images' script (images/containers/apt). The response is a line of shell code, and
 // then the archive that it extracts. Invariant: nothing is sent until every package has been verified and unpacked.
 
-import { buildWithDocker } from '../../api/docker-nodes.ts';
-import { type Bytes, packEntries } from '../../image-store/file-tree.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import { buildWithDocker } from '../../kubernetes/api/docker-nodes.ts';
+import { type Bytes, packEntries } from '../../nodes/image-store/file-tree.ts';
 import type { Client } from '../mirror/upstream.ts';
 import { needsScript } from './configure.ts';
 import { checkPlacedSize, fitIntoLayer } from './fit.ts';

@@ -1,7 +1,7 @@
 // Maintainer scripts do not run. This creates the files that the common ones would, mainly their alternatives.
 
-import { directoryEntry, type Entry, fileEntry } from '../../image-store/file-tree.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
+import { directoryEntry, type Entry, fileEntry } from '../../nodes/image-store/file-tree.ts';
 import type { Unpacked } from './unpack.ts';
 
 export const linkEntry = (name: string, linkname: string): Entry => ({

@@ -1,9 +1,9 @@
 // Debian's formats: control fields, dependencies (Debian Policy, chapters 5 and 7) and .deb archives.
 
 import xz from 'xz-decompress';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { bodyOf, byteString, formatMegabytes, streamOf } from '../../lib/encoding/bytes.ts';
-import { getOrInsert, pushTo } from '../../lib/maps.ts';
+import { bodyOf, byteString, formatMegabytes, streamOf } from '../../base/lib/encoding/bytes.ts';
+import { getOrInsert, pushTo } from '../../base/lib/maps.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { debianLimits } from './limits.ts';
 
 /** The value of a field in a stanza, with its continuation lines; empty if absent. */

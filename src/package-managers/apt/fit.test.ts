@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { fileEntry } from '../../image-store/file-tree.ts';
+import { fileEntry } from '../../nodes/image-store/file-tree.ts';
 import { checkPlacedSize, fitIntoLayer } from './fit.ts';
 
 const tenMegabytes = new Uint8Array(10e6);

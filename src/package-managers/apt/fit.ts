@@ -1,7 +1,7 @@
 // Fits the files of one command into a layer, where leaving out rarely used ones is enough.
 
-import { type Entry, maxLayerSize } from '../../image-store/file-tree.ts';
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
+import { type Entry, maxLayerSize } from '../../nodes/image-store/file-tree.ts';
 import type { Client } from '../mirror/upstream.ts';
 import { UnpackBudget } from './limits.ts';
 

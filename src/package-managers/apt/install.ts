@@ -1,6 +1,6 @@
 // Chooses what `apt-get install` adds to a container: a course's packages first, then bundled ones, then Debian's archive.
 
-import { buildWithDocker } from '../../api/docker-nodes.ts';
+import { buildWithDocker } from '../../kubernetes/api/docker-nodes.ts';
 import { addToCourse } from '../mirror/unavailable.ts';
 import { type Client, isUnreachable, limits } from '../mirror/upstream.ts';
 import { checkSizes, type DebianArchive, type Repository, tooLarge, totalSize } from './archive.ts';

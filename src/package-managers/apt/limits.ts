@@ -1,6 +1,6 @@
 // Limits on Debian's packages and indexes. The manual states them, in docs/docker/.
 
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
 import { MirrorError } from '../mirror/upstream.ts';
 
 export const debianLimits = {

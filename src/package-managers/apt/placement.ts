@@ -1,8 +1,8 @@
 // Fits packages into a container. The images are parts of Debian 13: BusyBox in /bin, and libraries directly in /lib.
 // Invariant: no file of the container is replaced, except a link to BusyBox outside /bin.
 
-import { type Entry, FileTree, fileEntry, isDirectory } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { type Entry, FileTree, fileEntry, isDirectory } from '../../nodes/image-store/file-tree.ts';
 import { configure, linkEntry } from './configure.ts';
 import { stubbedLibrary } from './names.ts';
 import type { Unpacked } from './unpack.ts';

@@ -1,6 +1,6 @@
 // The start of apt's chain of trust: a release key signs InRelease, which has the SHA-256 of each index.
 
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
 import { checksums, field } from './deb.ts';
 import { debianLimits } from './limits.ts';
 

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { type Entry, fileEntry, packEntries } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { type Entry, fileEntry, packEntries } from '../../nodes/image-store/file-tree.ts';
 import { ar, xz } from '../testing/archives.ts';
 import { linkEntry } from './configure.ts';
 import { debianLimits, UnpackBudget } from './limits.ts';

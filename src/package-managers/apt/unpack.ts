@@ -1,9 +1,9 @@
 // Downloads .deb files and reads their contents into memory, within the limits.
 
 import type { TarHeader } from 'modern-tar';
-import { type Bytes, type Entry, parseTar } from '../../image-store/file-tree.ts';
-import { cleanPath, parentOf } from '../../image-store/patterns.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { type Bytes, type Entry, parseTar } from '../../nodes/image-store/file-tree.ts';
+import { cleanPath, parentOf } from '../../nodes/image-store/patterns.ts';
 import { MirrorError } from '../mirror/upstream.ts';
 import type { Repository } from './archive.ts';
 import { alternativeLinks } from './configure.ts';

@@ -1,9 +1,9 @@
 // Repackages Debian's builds of large native Python libraries as wheels, since PyPI has none for linux/386.
 
 import { zipSync } from 'fflate';
-import { type Bytes, FileTree } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { type Bytes, FileTree } from '../../nodes/image-store/file-tree.ts';
 import { type Client, isUnreachable } from '../mirror/upstream.ts';
 import { checkSizes, type DebianArchive, type Repository } from './archive.ts';
 import { configure } from './configure.ts';

@@ -1,9 +1,9 @@
 // Caches the registries' responses by URL for all nodes and sandboxes. A storage failure is a cache miss.
 // Each key holds its entry's time and size, so nodes share the store without an index that they would have to lock.
 
-import type { Clock } from '../../env/clock.ts';
-import type { BlobStore } from '../../image-store/blob-cache.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import type { BlobStore } from '../../nodes/image-store/blob-cache.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 
 const defaultCapacityBytes = 256e6;
 

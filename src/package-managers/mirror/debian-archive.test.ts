@@ -2,10 +2,10 @@
 
 import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { outboundRoute } from '../../bridge/outbound/route.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
-import { debianArchive, packageRefusal, packageRegistries } from '../../lib/http/package-registries.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { debianArchive, packageRefusal, packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { outboundRoute } from '../../cli/bridge/outbound/route.ts';
+import { type OutboundFetch, outboundFetchVia } from '../../nodes/image-store/outbound-fetch.ts';
 import { DebianArchive } from '../apt/archive.ts';
 import { publishDebian, trustTestKey } from '../testing/debian.ts';
 import { startRegistry, type TestRegistry } from '../testing/registry.ts';

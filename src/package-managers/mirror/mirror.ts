@@ -1,8 +1,8 @@
 // The package mirror's HTTP interface. It is not a proxy: of a request, only a package's name and version are used.
 
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { setNewest } from '../../lib/set-newest.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { setNewest } from '../../base/lib/set-newest.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { type NpmRegistry, npmName, parseTarballPath } from '../npm/registry.ts';
 import { type PythonIndex, simpleJson } from '../pip-index/package-index.ts';
 import { type Client, MirrorError } from './upstream.ts';

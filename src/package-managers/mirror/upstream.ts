@@ -1,12 +1,12 @@
 // Downloads from the package registries, within limits on size, rate and time.
 // Invariant: only complete listings that parse, and files that pass verification, are cached.
 
-import type { Clock } from '../../env/clock.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { PrioritySemaphore } from '../../lib/async/priority-semaphore.ts';
-import { bodyOf, formatMegabytes, toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { sourceHeader } from '../../lib/http/package-registries.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { PrioritySemaphore } from '../../base/lib/async/priority-semaphore.ts';
+import { bodyOf, formatMegabytes, toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { sourceHeader } from '../../base/lib/http/package-registries.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import type { PackageSources } from '../host.ts';
 import { detectingNotFound } from '../npm/not-found.ts';
 import { PackageCache } from './cache.ts';

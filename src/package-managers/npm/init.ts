@@ -1,7 +1,7 @@
 // The shortcut for `npm init -y`: shell code that writes package.json.
 
-import { baseName } from '../../image-store/patterns.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import { baseName } from '../../nodes/image-store/patterns.ts';
 import { assume, type Invocation } from './invocation.ts';
 
 /** Directory entries that the shortcut can handle. npm derives fields from others, such as README.md, .git and bin. */

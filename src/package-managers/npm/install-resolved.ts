@@ -1,9 +1,9 @@
 // The shortcuts for `npm install` and `npm install --global`: they resolve, then install.
 
 import subset from 'semver/ranges/subset.js';
-import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
-import { baseName } from '../../image-store/patterns.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { type Entry, fileEntry } from '../../nodes/image-store/file-tree.ts';
+import { baseName } from '../../nodes/image-store/patterns.ts';
 import {
   assumeNoScripts,
   type Installation,

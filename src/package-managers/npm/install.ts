@@ -1,9 +1,9 @@
 // The shortcut for `npm ci`, and for `npm install` with a current lock file: the changes to node_modules.
 
-import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
-import { baseName, cleanPath, parentOf } from '../../image-store/patterns.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import { type Entry, fileEntry } from '../../nodes/image-store/file-tree.ts';
+import { baseName, cleanPath, parentOf } from '../../nodes/image-store/patterns.ts';
 import { changesFile, compare, hiddenLockPath } from './installed.ts';
 import {
   assume,

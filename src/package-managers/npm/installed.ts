@@ -2,10 +2,10 @@
 // Like npm, this keeps a package that has the right version, along with any edits to its files. It declines if a
 // package is not the one that a lock file records, since npm's choice then depends on modification times.
 
-import { type Entry, fileEntry } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import { type Entry, fileEntry } from '../../nodes/image-store/file-tree.ts';
 import { assume, type NodeModules, parseObject } from './invocation.ts';
 import { type Locked, type LockedTree, ordinaryProgramName, parentPath, readLockFile, splitPath } from './lock.ts';
 

@@ -1,7 +1,7 @@
 // What the image's npm script (images/containers/node/files/usr/bin/npm) reports about a command. Learners' images
 // contain that script, so fields can only be appended.
 
-import { isObject } from '../../lib/is-object.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 
 type Ranges = Record<string, string>;
 

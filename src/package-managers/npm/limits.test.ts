@@ -2,7 +2,7 @@
 
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Bytes } from '../../image-store/file-tree.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { npm } from '../testing/npm-shortcut.ts';
 import { tarball } from '../testing/registry.ts';
 import { LimitError, limits } from './limits.ts';

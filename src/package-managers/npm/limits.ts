@@ -1,6 +1,6 @@
 // The limits of the shortcuts, which docs/docker/packages.md states. Beyond them, the real npm runs.
 
-import { formatMegabytes } from '../../lib/encoding/bytes.ts';
+import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
 
 export const limits = {
   /** The container holds both the archive and its files in memory. */

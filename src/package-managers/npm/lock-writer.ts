@@ -1,8 +1,8 @@
 // Writes a resolved tree as the package-lock.json that npm 10 would, and package.json in the style that it has.
 
-import { baseName, cleanPath } from '../../image-store/patterns.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { baseName, cleanPath } from '../../nodes/image-store/patterns.ts';
 import { assume, hasInstallScript, type PackageJson } from './invocation.ts';
 import type { Locked, LockedTree, LockFile } from './lock.ts';
 import { type Manifest, tarballUrl } from './registry.ts';

@@ -1,8 +1,8 @@
 // Reads package-lock.json, and checks that it satisfies package.json. It chooses no versions.
 
 import valid from 'semver/functions/valid.js';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 import { assume, assumeNone, assumeWellFormed, type PackageJson, parseObject } from './invocation.ts';
 import { checkDepth, checkPackageCount } from './limits.ts';
 import { mirrorUrl, npmName, parseTarballPath } from './registry.ts';

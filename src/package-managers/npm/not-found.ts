@@ -1,7 +1,7 @@
 // The npm registry's 404 has no CORS header, so on a static site an unknown name looks like a network error.
 
-import { NoEgressError, type OutboundFetch } from '../../image-store/outbound-fetch.ts';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { NoEgressError, type OutboundFetch } from '../../nodes/image-store/outbound-fetch.ts';
 
 /** A package that exists, and has a short listing. */
 const probeUrl = `${packageRegistries.npm}/ms`;

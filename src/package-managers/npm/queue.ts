@@ -1,6 +1,6 @@
 // The packages whose dependencies must be checked, in npm's order: the shallowest first, and then by path.
 
-import { fixHeap } from '../../lib/heap.ts';
+import { fixHeap } from '../../base/lib/heap.ts';
 import { compareNames, type Package } from './tree.ts';
 
 /** The position is the one that the package had when it was queued. */

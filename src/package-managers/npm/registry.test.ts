@@ -1,10 +1,10 @@
 // Listings, and what an installation prints on a static site whose requests to the registry fail.
 
 import { afterEach, expect, test, vi } from 'vitest';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { outboundFetchVia } from '../../image-store/outbound-fetch.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
+import { outboundFetchVia } from '../../nodes/image-store/outbound-fetch.ts';
 import { PackageControl } from '../control.ts';
 import { unavailableNote } from '../mirror/unavailable.ts';
 import { Upstream } from '../mirror/upstream.ts';

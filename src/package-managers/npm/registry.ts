@@ -3,11 +3,11 @@
 
 import valid from 'semver/functions/valid.js';
 import maxSatisfying from 'semver/ranges/max-satisfying.js';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { getOrInsert, pushTo } from '../../lib/maps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { getOrInsert, pushTo } from '../../base/lib/maps.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { unavailableNote } from '../mirror/unavailable.ts';
 import { type Client, isUnreachable, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import type { Bundle } from '../pip-index/package-index.ts';

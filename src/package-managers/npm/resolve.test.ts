@@ -1,7 +1,7 @@
 // `npm install` without a lock file, with made-up packages. The expected layouts and files are those of npm 10.
 
 import { describe, expect, test } from 'vitest';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
 import { layoutOf, lib, needs, npm, optionalPeer, peer, type Releases } from '../testing/npm-shortcut.ts';
 
 const layouts: [string, object, Releases, string][] = [

@@ -1,7 +1,7 @@
 // Chooses the versions and the layout that npm 10 would, starting from the lock file if there is one, or declines.
 // The order of the steps decides the layout, so it is npm's. test/bench/npm-resolver.ts compares the two.
 
-import { getOrInsert } from '../../lib/maps.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { MirrorError } from '../mirror/upstream.ts';
 import { assume, type PackageJson } from './invocation.ts';
 import { checkPackageCount } from './limits.ts';

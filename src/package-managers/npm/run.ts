@@ -1,6 +1,6 @@
 // The shortcut for `npm start`, `npm test` and `npm run NAME`: shell code that runs the script without starting npm.
 
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { assume, assumeNone, type Invocation } from './invocation.ts';
 
 export function runScript({ args, directory, manifest }: Invocation): string {

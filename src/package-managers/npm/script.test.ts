@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { skipIf } from '../../lib/testing/skip.ts';
+import { skipIf } from '../../base/lib/testing/skip.ts';
 import { controlOf, lib } from '../testing/npm-shortcut.ts';
 
 const source = new URL('../../../images/containers/node/files/usr/bin/npm', import.meta.url);

@@ -1,8 +1,8 @@
 // When the shortcuts decline. test/integration/images/packages.integration.test.ts compares their results with the real npm's.
 
 import { expect, test } from 'vitest';
-import { hintFor } from '../../image-builder/hints.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
+import { hintFor } from '../../nodes/image-builder/hints.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { tarball } from '../testing/registry.ts';
 import { installLocked } from './install.ts';
 import { readInvocation } from './invocation.ts';

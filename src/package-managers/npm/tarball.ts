@@ -1,9 +1,9 @@
 // Verifies and reads the tarball of an npm package.
 
-import { TooLargeError, unpackBytes } from '../../image-store/decompress.ts';
-import { type Bytes, type Entry, parseTar } from '../../image-store/file-tree.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { formatMegabytes, hexOf } from '../../lib/encoding/bytes.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
+import { formatMegabytes, hexOf } from '../../base/lib/encoding/bytes.ts';
+import { TooLargeError, unpackBytes } from '../../nodes/image-store/decompress.ts';
+import { type Bytes, type Entry, parseTar } from '../../nodes/image-store/file-tree.ts';
 
 export interface Hashes {
   /** Subresource Integrity: "sha512-...". */

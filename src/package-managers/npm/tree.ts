@@ -1,6 +1,6 @@
 // A node_modules tree while it is being resolved. A dependency's target is looked up as Node.js would, on every use.
 
-import { getOrInsert } from '../../lib/maps.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import { assumeWellFormed, type PackageJson } from './invocation.ts';
 import { checkDepth, checkPackageCount } from './limits.ts';
 import { accepts, parseSpec, type Spec } from './versions.ts';

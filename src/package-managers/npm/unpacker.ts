@@ -1,9 +1,9 @@
 // Downloads and unpacks the tarballs of one installation.
 // Invariant: no more than the limit is ever unpacked, whatever sizes the registry and the tarballs claim.
 
-import { TooLargeError } from '../../image-store/decompress.ts';
-import type { Bytes, Entry } from '../../image-store/file-tree.ts';
-import { PrioritySemaphore } from '../../lib/async/priority-semaphore.ts';
+import { PrioritySemaphore } from '../../base/lib/async/priority-semaphore.ts';
+import { TooLargeError } from '../../nodes/image-store/decompress.ts';
+import type { Bytes, Entry } from '../../nodes/image-store/file-tree.ts';
 import { limits, tooLarge } from './limits.ts';
 import type { Locked } from './lock.ts';
 import { unpackTarball } from './tarball.ts';

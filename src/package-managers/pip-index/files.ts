@@ -1,7 +1,7 @@
 // Reads a project's page in a Python index (PEP 503 and 691), and tells which of its files the python image can use.
 
-import { packageOrigins, packageRefusal } from '../../lib/http/package-registries.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { packageOrigins, packageRefusal } from '../../base/lib/http/package-registries.ts';
+import { isObject } from '../../base/lib/is-object.ts';
 
 /** A file in a package index, as in PEP 691. */
 export interface PythonFile {

@@ -1,10 +1,10 @@
 // The Python index that pip sees: the bundled wheels, and the registry's files for this platform.
 
 import { compare, satisfies, valid } from '@renovatebot/pep440';
-import { buildWithDocker } from '../../api/docker-nodes.ts';
-import { digestOf } from '../../image-store/bundled-registry.ts';
-import type { Bytes } from '../../image-store/file-tree.ts';
-import { packageRegistries } from '../../lib/http/package-registries.ts';
+import { packageRegistries } from '../../base/lib/http/package-registries.ts';
+import { buildWithDocker } from '../../kubernetes/api/docker-nodes.ts';
+import { digestOf } from '../../nodes/image-store/bundled-registry.ts';
+import type { Bytes } from '../../nodes/image-store/file-tree.ts';
 import { unavailableNote } from '../mirror/unavailable.ts';
 import { type Client, MirrorError, type Upstream } from '../mirror/upstream.ts';
 import {

@@ -1,7 +1,7 @@
 // Recognizes the Python source distributions that need a compiler. Many others, such as PyYAML's, have wheels with
 // extension modules but fall back to pure Python, and only running their build would tell.
 
-import { type Bytes, readEntries } from '../../image-store/file-tree.ts';
+import { type Bytes, readEntries } from '../../nodes/image-store/file-tree.ts';
 
 /** Popular projects without such a fallback. */
 export const alwaysCompiled = new Set(

@@ -3,8 +3,8 @@
 import { gzipSync } from 'node:zlib';
 import { createCleartextMessage, generateKey, sign } from 'openpgp';
 import { vi } from 'vitest';
-import { type Entry, fileEntry, packEntries } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { type Entry, fileEntry, packEntries } from '../../nodes/image-store/file-tree.ts';
 import * as keys from '../apt/release-keys.ts';
 import { ar, xz } from './archives.ts';
 import { sha256, type TestRegistry } from './registry.ts';

@@ -1,6 +1,6 @@
 // Sends the npm script's report to the shortcuts, with a registry of made-up packages.
 
-import { type Bytes, readEntries } from '../../image-store/file-tree.ts';
+import { type Bytes, readEntries } from '../../nodes/image-store/file-tree.ts';
 import { PackageControl } from '../control.ts';
 import { MirrorError } from '../mirror/upstream.ts';
 import type { NpmRegistry } from '../npm/registry.ts';

@@ -6,9 +6,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { unzipSync, zipSync } from 'fflate';
-import { type Entry, fileEntry, packEntries } from '../../image-store/file-tree.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
-import { pushTo } from '../../lib/maps.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { pushTo } from '../../base/lib/maps.ts';
+import { type Entry, fileEntry, packEntries } from '../../nodes/image-store/file-tree.ts';
 import type { PackageJson } from '../npm/invocation.ts';
 import { normalizeName } from '../pip-index/files.ts';
 import { simpleJson } from '../pip-index/package-index.ts';

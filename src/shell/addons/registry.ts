@@ -1,6 +1,6 @@
 // What add-ons contribute to the terminal. Commands and host names are loaded on demand.
 
-import type { Service } from '../../api/generated/types.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import type { List, PublishedHost } from '../commands/curl/published-hosts.ts';
 import { tool } from '../tool.ts';
 

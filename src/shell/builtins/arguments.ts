@@ -1,7 +1,7 @@
 // Options and operands of builtins, with bash's errors.
 
-import { flagList } from '../../command/flags.ts';
-import { scan } from '../../command/scan.ts';
+import { flagList } from '../../base/command/flags.ts';
+import { scan } from '../../base/command/scan.ts';
 import { BuiltinError, type CommandContext, err } from '../command.ts';
 import { errorSource } from '../interpreter/call-stack.ts';
 import { splitSubscript } from '../interpreter/state.ts';

@@ -1,8 +1,8 @@
 // Shell builtins for variables, directories, jobs, functions and aliases, plus `read`, `eval` and `source`.
 
-import { sleep } from '../../env/clock.ts';
-import { wrapError } from '../../lib/errors.ts';
-import { exitCodeMask } from '../../lib/exit-codes.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { wrapError } from '../../base/lib/errors.ts';
+import { exitCodeMask } from '../../base/lib/exit-codes.ts';
 import {
   BuiltinError,
   type CommandContext,

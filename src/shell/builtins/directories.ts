@@ -1,6 +1,6 @@
 // The builtins for the working directory and the directory stack.
 
-import { absolute } from '../../files/path.ts';
+import { absolute } from '../../base/files/path.ts';
 import { BuiltinError, type CommandContext, out, type ShellCommand } from '../command.ts';
 import { parseOptions } from './arguments.ts';
 

@@ -1,7 +1,7 @@
 // Backslash escapes of `echo -e`, `printf` and $'...'. They can produce any byte, so they work on binary strings, which
 // have one character per byte.
 
-import { bytesOfBinary } from '../../lib/encoding/bytes.ts';
+import { bytesOfBinary } from '../../base/lib/encoding/bytes.ts';
 import { decodeValue, encodeValue } from '../interpreter/raw-bytes.ts';
 
 const letters: Record<string, string> = {

@@ -1,6 +1,6 @@
 // The `history` builtin of a terminal.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { type CommandContext, out } from '../command.ts';
 import { parseOptions, report } from './arguments.ts';
 

@@ -2,9 +2,9 @@
 // Invariants: a job number is reusable after its notification; the exit code stays available to `wait` for the life of
 // the shell.
 
-import { sleep } from '../../env/clock.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import { BuiltinError, type CommandContext, ControlFlow, err, out, type ShellCommand } from '../command.ts';
 import { errorSource } from '../interpreter/call-stack.ts';
 import { runTrap } from '../interpreter/exit.ts';

@@ -1,6 +1,6 @@
 // The `printf` and `echo` builtins.
 
-import { bytesOfBinary } from '../../lib/encoding/bytes.ts';
+import { bytesOfBinary } from '../../base/lib/encoding/bytes.ts';
 import { capture, err, out, type ShellCommand } from '../command.ts';
 import { errorSource } from '../interpreter/call-stack.ts';
 import { checkLength } from '../interpreter/limits.ts';

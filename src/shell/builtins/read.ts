@@ -1,7 +1,7 @@
 // The `read` and `mapfile` builtins.
 
-import { sleep } from '../../env/clock.ts';
-import { BufferLimit } from '../../lib/buffer-limit.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { BufferLimit } from '../../base/lib/buffer-limit.ts';
 import { BuiltinError, type CommandContext, err, type ShellCommand } from '../command.ts';
 import { assignArray } from '../interpreter/assign.ts';
 import { wordsOf } from '../interpreter/field-splitting.ts';

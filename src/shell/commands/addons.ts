@@ -10,12 +10,12 @@ import {
   waitForAddons,
 } from '../../addons/manager/operations.ts';
 import { findAddon } from '../../addons/registry.ts';
-import { Flags, flagList } from '../../command/flags.ts';
-import { alignTabs, tableTabs } from '../../command/tabwriter.ts';
-import { sleep } from '../../env/clock.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { parseDuration } from '../../lib/go-duration.ts';
+import { Flags, flagList } from '../../base/command/flags.ts';
+import { alignTabs, tableTabs } from '../../base/command/tabwriter.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { parseDuration } from '../../base/lib/go-duration.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 
 const usage = `Manage the cluster's add-ons. Most are Drydock's own implementations, compatible with the upstream projects.

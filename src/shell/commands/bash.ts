@@ -1,7 +1,7 @@
 // Runs a script in a new shell: `bash FILE` or `sh -c TEXT`.
 
-import { isExecutable } from '../../files/mode.ts';
-import { parseScript } from '../../lib/shell-parser.ts';
+import { isExecutable } from '../../base/files/mode.ts';
+import { parseScript } from '../../base/lib/shell-parser.ts';
 import { readBashrc } from '../bashrc.ts';
 import { set } from '../builtins/set.ts';
 import { type CommandContext, err, hintAfterError, out } from '../command.ts';

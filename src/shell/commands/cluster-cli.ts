@@ -1,8 +1,8 @@
 // What API clients such as kubectl, helm and kn share: their streams, files and kubeconfig.
 
-import { CliError } from '../../command/errors.ts';
-import type { CommandNode } from '../../command/tree.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
+import { CliError } from '../../base/command/errors.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo, stdoutIsTty } from '../command.ts';
 import { filesIn, fileWriter } from '../filesystem.ts';
 import { externalEditor } from './external-editor.ts';

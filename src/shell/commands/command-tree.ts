@@ -1,14 +1,14 @@
 // Runs a subcommand of kubeadm or kustomize, as cobra does.
 
-import { findCall } from '../../command/call.ts';
-import { UsageError } from '../../command/errors.ts';
-import type { Command } from '../../kubectl/cli/command.ts';
-import { hintOf } from '../../kubectl/cli/errors.ts';
-import { connect } from '../../kubectl/connect.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
-import { type ManualSection, manualUrl } from '../../lib/manual.ts';
+import { findCall } from '../../base/command/call.ts';
+import { UsageError } from '../../base/command/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
+import { type ManualSection, manualUrl } from '../../base/lib/manual.ts';
+import type { Command } from '../../tools/kubectl/cli/command.ts';
+import { hintOf } from '../../tools/kubectl/cli/errors.ts';
+import { connect } from '../../tools/kubectl/connect.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import { clientCommand } from './cluster-cli.ts';
 import { describeFailure, identifyAttempt } from './why/failed-commands.ts';
 

@@ -1,6 +1,6 @@
-// Registers `docker-compose`, which src/compose implements.
+// Registers `docker-compose`, which src/tools/compose implements.
 
-import { completionTree, runCompose } from '../../compose/commands/root.ts';
+import { completionTree, runCompose } from '../../tools/compose/commands/root.ts';
 import { clientCommand } from './cluster-cli.ts';
 import { dockerIo } from './docker-io.ts';
 

@@ -1,6 +1,6 @@
 // /dev/urandom and /dev/zero, as the input of a redirection.
 
-import { sleep } from '../../env/clock.ts';
+import { sleep } from '../../base/env/clock.ts';
 import type { CommandContext } from '../command.ts';
 import { Input } from '../interpreter/streams.ts';
 

@@ -1,6 +1,6 @@
 // Gives Docker and Compose the shell's streams, files and variables.
 
-import type { DockerIo } from '../../docker/io.ts';
+import type { DockerIo } from '../../tools/docker/io.ts';
 import { type CommandContext, type ShellIo, stdoutIsTty } from '../command.ts';
 import { listerOf } from './curl/published-hosts.ts';
 

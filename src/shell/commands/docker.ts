@@ -1,12 +1,12 @@
-// Registers `docker` and `podman`, which src/docker implements. Their `compose` subcommand is loaded on first use.
+// Registers `docker` and `podman`, which src/tools/docker implements. Their `compose` subcommand is loaded on first use.
 
-import { commandTree, type Program, runDocker } from '../../docker/commands/root.ts';
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { commandTree, type Program, runDocker } from '../../tools/docker/commands/root.ts';
 import type { ShellCommand } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 import { dockerIo } from './docker-io.ts';
 
-const loadCompose = () => loadModule(() => import('../../compose/commands/root.ts'));
+const loadCompose = () => loadModule(() => import('../../tools/compose/commands/root.ts'));
 
 const composePlugin = {
   use: 'compose',

@@ -1,9 +1,9 @@
 // vi, nano and the other names of the page's editor.
 
-import { absolute, basename, dirname, home } from '../../files/path.ts';
-import type { EditOptions } from '../../kubectl/io.ts';
-import { textOf } from '../../kubectl/resource/data-sources.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { absolute, basename, dirname, home } from '../../base/files/path.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { EditOptions } from '../../tools/kubectl/io.ts';
+import { textOf } from '../../tools/kubectl/resource/data-sources.ts';
 import { type CommandContext, err, out, type ShellCommand, warnIgnored } from '../command.ts';
 import { filesIn, fileWriter, missingDirectoryHint } from '../filesystem.ts';
 

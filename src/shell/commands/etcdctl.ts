@@ -1,16 +1,16 @@
-// Runs etcdctl or etcdutl (src/etcdctl) with the shell's streams, variables and files.
+// Runs etcdctl or etcdutl (src/kubernetes/etcdctl) with the shell's streams, variables and files.
 
-import { portabilityHint } from '../../api/portability.ts';
+import { CliError } from '../../base/command/errors.ts';
+import { manualUrl } from '../../base/lib/manual.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { controlPlaneNodes, nodeOfProcess } from '../../cluster/config/config.ts';
 import { etcdNetwork } from '../../cluster/etcd-network.ts';
+import { componentImages } from '../../cluster/kubeadm-files/layout.ts';
 import { memberAt } from '../../cluster/static-control-plane/etcd-listener.ts';
-import { CliError } from '../../command/errors.ts';
-import { isBadArgs } from '../../etcdctl/errors.ts';
-import type { EtcdctlIo } from '../../etcdctl/io.ts';
-import { commandTree, type Program, runEtcdctl } from '../../etcdctl/run.ts';
-import { componentImages } from '../../kubeadm/files/layout.ts';
-import { manualUrl } from '../../lib/manual.ts';
+import { portabilityHint } from '../../kubernetes/api/portability.ts';
+import { isBadArgs } from '../../kubernetes/etcdctl/errors.ts';
+import type { EtcdctlIo } from '../../kubernetes/etcdctl/io.ts';
+import { commandTree, type Program, runEtcdctl } from '../../kubernetes/etcdctl/run.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { Input } from '../interpreter/streams.ts';

@@ -1,7 +1,7 @@
 // Runs a file as Linux does: it must be executable, and its `#!` line names the interpreter.
 
-import { isExecutable } from '../../files/mode.ts';
-import { basename } from '../../files/path.ts';
+import { isExecutable } from '../../base/files/mode.ts';
+import { basename } from '../../base/files/path.ts';
 import { type CommandContext, err } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { errorSource } from '../interpreter/call-stack.ts';

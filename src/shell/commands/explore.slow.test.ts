@@ -1,12 +1,17 @@
 // `explore` in the terminal of a simulated cluster, as `drydock check` runs it for a lesson.
 
 import { expect, test, vi } from 'vitest';
+import { memoryFiles } from '../../base/files/memory-files.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
-import type { ExploreHost } from '../../explore/host.ts';
-import { localHost } from '../../explore/local-host.ts';
-import { exampleFiles, exampleReport, exampleSteps, exampleToken } from '../../explore/testing/manual-example.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
+import { localHost } from '../../experiments/explore/local-host.ts';
+import {
+  exampleFiles,
+  exampleReport,
+  exampleSteps,
+  exampleToken,
+} from '../../experiments/explore/testing/manual-example.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../command.ts';
 import { runShell } from '../run-shell.ts';
 

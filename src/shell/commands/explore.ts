@@ -1,13 +1,13 @@
 // The `explore` command: tries every fault on a controller, in a simulated cluster. See docs/learning/explore.md.
 
-import type { CommandNode } from '../../command/tree.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { exitCodeOf, runRequest } from '../../explore/command.ts';
-import { exploreFlags, exploreNotes } from '../../explore/flag-specs.ts';
-import { readRequest } from '../../explore/flags.ts';
-import type { ExploreHost } from '../../explore/host.ts';
-import { readProgram, readScenario } from '../../explore/input.ts';
-import { contextOf } from '../../kubectl/kubeconfig.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { exitCodeOf, runRequest } from '../../experiments/explore/command.ts';
+import { exploreFlags, exploreNotes } from '../../experiments/explore/flag-specs.ts';
+import { readRequest } from '../../experiments/explore/flags.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
+import { readProgram, readScenario } from '../../experiments/explore/input.ts';
+import { contextOf } from '../../tools/kubectl/kubeconfig.ts';
 import { type ShellIo, stdoutIsTty } from '../command.ts';
 import { type ReportCall, reportCommand, statusWriter } from './report-command.ts';
 
@@ -28,7 +28,7 @@ ${exploreNotes.join('\n')}`,
 
 async function hostOf(io: ShellIo): Promise<ExploreHost> {
   if (io.explore) return io.explore();
-  return (await loadModule(() => import('../../explore/local-host.ts'))).localHost;
+  return (await loadModule(() => import('../../experiments/explore/local-host.ts'))).localHost;
 }
 
 function programOf([program, extra]: string[]): string {

@@ -1,8 +1,8 @@
 // Runs the command in KUBE_EDITOR or EDITOR on a file for kubectl, and waits for it to exit.
 
-import { CliError } from '../../command/errors.ts';
-import { ignoreMissing } from '../../files/shell-files.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
+import { CliError } from '../../base/command/errors.ts';
+import { ignoreMissing } from '../../base/files/shell-files.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { editOptions, pageEditors } from './editors.ts';

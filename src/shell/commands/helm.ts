@@ -1,25 +1,25 @@
-// `helm`: finds the subcommand in src/helm, gives it the shell's files and environment, and reports errors.
+// `helm`: finds the subcommand in src/tools/helm, gives it the shell's files and environment, and reports errors.
 
-import { findCall } from '../../command/call.ts';
-import { UsageError } from '../../command/errors.ts';
-import { Flags } from '../../command/flags.ts';
-import { timeSlices } from '../../env/time-slice.ts';
-import { filesUnder } from '../../files/files-under.ts';
-import { absolute } from '../../files/path.ts';
+import { findCall } from '../../base/command/call.ts';
+import { UsageError } from '../../base/command/errors.ts';
+import { Flags } from '../../base/command/flags.ts';
+import { timeSlices } from '../../base/env/time-slice.ts';
+import { filesUnder } from '../../base/files/files-under.ts';
+import { absolute } from '../../base/files/path.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
 import {
   commonFlags,
   connectionFlags,
   ignoredFlags,
   normalizeFlags,
   rejectUnsupported,
-} from '../../helm/commands/flags.ts';
-import { root } from '../../helm/commands/root.ts';
-import type { HelmCommand, HelmIo } from '../../helm/context.ts';
-import { connect } from '../../kubectl/connect.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { globalFlags } from '../../kubectl/kube.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
+} from '../../tools/helm/commands/flags.ts';
+import { root } from '../../tools/helm/commands/root.ts';
+import type { HelmCommand, HelmIo } from '../../tools/helm/context.ts';
+import { connect } from '../../tools/kubectl/connect.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import { globalFlags } from '../../tools/kubectl/kube.ts';
 import type { CommandContext } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 import { describeFailure } from './why/failed-commands.ts';

@@ -1,6 +1,6 @@
 // Debian's options for BusyBox's hostname.
 
-import { Flags, flagList } from '../../command/flags.ts';
+import { Flags, flagList } from '../../base/command/flags.ts';
 import { err, out, type ShellCommand, warnIgnored } from '../command.ts';
 import { programCommands } from '../wasm/commands.ts';
 

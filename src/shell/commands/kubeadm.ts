@@ -1,6 +1,6 @@
-// `kubeadm`: runs the subcommands in src/kubeadm with the shell's files, node and cluster.
+// `kubeadm`: runs the subcommands in src/tools/kubeadm with the shell's files, node and cluster.
 
-import { root, unsupported } from '../../kubeadm/commands/root.ts';
+import { root, unsupported } from '../../tools/kubeadm/commands/root.ts';
 import { treeCommand } from './command-tree.ts';
 
 export const kubeadm = treeCommand({

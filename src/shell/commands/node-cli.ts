@@ -1,12 +1,12 @@
 // What systemctl, journalctl and crictl share: they run on a node, and have subcommands, flags and --help.
 
+import { findCall } from '../../base/command/call.ts';
+import type { FlagSpec, Flags } from '../../base/command/flags.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
 import { workerNodes } from '../../cluster/config/config.ts';
 import type { NodeClient } from '../../cluster/node-client.ts';
-import { findCall } from '../../command/call.ts';
-import type { FlagSpec, Flags } from '../../command/flags.ts';
-import type { CommandNode } from '../../command/tree.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../command.ts';
 import { identifyAttempt } from './why/failed-commands.ts';
 

@@ -1,12 +1,12 @@
 // What `whatif` and `explore` share in the terminal: their help, their progress line, Ctrl-C, and exit code 2.
 
-import { findCall } from '../../command/call.ts';
-import type { Flags } from '../../command/flags.ts';
-import type { CommandNode } from '../../command/tree.ts';
+import { findCall } from '../../base/command/call.ts';
+import type { Flags } from '../../base/command/flags.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
+import { errorText, usageExitCode } from '../../experiments/whatif/command.ts';
 import { sentence } from '../../explain/explanation.ts';
-import { abortable } from '../../lib/async/abortable.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
-import { errorText, usageExitCode } from '../../whatif/command.ts';
 import type { CommandContext, ShellCommand, ShellIo } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 

@@ -1,13 +1,13 @@
 // The `trace` command: follows one connection from a pod.
 // Its output is documented in docs/learning/network-trace.md#options-and-exit-codes.
 
-import { findCall } from '../../command/call.ts';
-import { text } from '../../command/flags.ts';
-import type { CommandNode } from '../../command/tree.ts';
+import { findCall } from '../../base/command/call.ts';
+import { text } from '../../base/command/flags.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { formatPath } from '../../explain/packet-path/format.ts';
 import { tracePacketPath } from '../../explain/packet-path/index.ts';
-import { connect } from '../../kubectl/connect.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { connect } from '../../tools/kubectl/connect.ts';
 import type { ShellIo } from '../command.ts';
 import { clientCommand } from './cluster-cli.ts';
 

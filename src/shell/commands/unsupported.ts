@@ -1,7 +1,7 @@
 // Reasons and alternatives for common tools that cannot run in a browser.
 
-import { buildWithDocker } from '../../api/docker-nodes.ts';
-import { invisibleSpace } from '../../lib/shell-parser.ts';
+import { invisibleSpace } from '../../base/lib/shell-parser.ts';
+import { buildWithDocker } from '../../kubernetes/api/docker-nodes.ts';
 import { shellAddons } from '../addons/registry.ts';
 import { quotedIfNeeded } from '../interpreter/quoting.ts';
 import type { State } from '../interpreter/state.ts';

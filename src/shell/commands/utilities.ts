@@ -1,7 +1,7 @@
 // The utilities that need the shell, its clock or the page. The others are real programs: see ../wasm/.
 
-import { sleep } from '../../env/clock.ts';
-import { tooLarge } from '../../lib/buffer-limit.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { tooLarge } from '../../base/lib/buffer-limit.ts';
 import { parseInterval } from '../builtins/arguments.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../command.ts';
 import { runUntilExit } from '../interpreter/exit.ts';

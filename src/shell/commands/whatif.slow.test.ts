@@ -1,12 +1,12 @@
 // `whatif` in the terminal of a simulated cluster, as `drydock check` runs it for a lesson.
 
 import { beforeAll, expect, test, vi } from 'vitest';
+import { memoryFiles } from '../../base/files/memory-files.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
-import { localHost } from '../../whatif/local-host.ts';
-import { manifestText } from '../../whatif/testing/files.ts';
-import { deployment, service, spreadOverNodes } from '../../whatif/testing/scenarios.ts';
+import { localHost } from '../../experiments/whatif/local-host.ts';
+import { manifestText } from '../../experiments/whatif/testing/files.ts';
+import { deployment, service, spreadOverNodes } from '../../experiments/whatif/testing/scenarios.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../command.ts';
 import { runShell } from '../run-shell.ts';
 

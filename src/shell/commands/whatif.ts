@@ -1,18 +1,18 @@
 // The `whatif` command: tries failures on a simulated copy of the cluster, or of files. See docs/learning/whatif.md.
 
-import type { CommandNode } from '../../command/tree.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { contextOf } from '../../kubectl/kubeconfig.ts';
-import { waitForControllers } from '../../kubectl/recent-writes.ts';
-import { exitCodeOf, reportJson, runRequest } from '../../whatif/command.ts';
-import { whatIfFlags } from '../../whatif/flag-specs.ts';
-import { readRequest, type WhatIfRequest } from '../../whatif/flags.ts';
-import type { WhatIfHost } from '../../whatif/host.ts';
-import { hasNodeFlags } from '../../whatif/input/nodes.ts';
-import { recordRun } from '../../whatif/record-run.ts';
-import { badCells } from '../../whatif/text/bad-cells.ts';
-import { renderFailure, renderReport } from '../../whatif/text/render-report.ts';
-import { printable } from '../../whatif/text/terminal-text.ts';
+import type { CommandNode } from '../../base/command/tree.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { exitCodeOf, reportJson, runRequest } from '../../experiments/whatif/command.ts';
+import { whatIfFlags } from '../../experiments/whatif/flag-specs.ts';
+import { readRequest, type WhatIfRequest } from '../../experiments/whatif/flags.ts';
+import type { WhatIfHost } from '../../experiments/whatif/host.ts';
+import { hasNodeFlags } from '../../experiments/whatif/input/nodes.ts';
+import { recordRun } from '../../experiments/whatif/record-run.ts';
+import { badCells } from '../../experiments/whatif/text/bad-cells.ts';
+import { renderFailure, renderReport } from '../../experiments/whatif/text/render-report.ts';
+import { printable } from '../../experiments/whatif/text/terminal-text.ts';
+import { contextOf } from '../../tools/kubectl/kubeconfig.ts';
+import { waitForControllers } from '../../tools/kubectl/recent-writes.ts';
 import { type CommandContext, type ShellIo, stdoutIsTty } from '../command.ts';
 import { type ReportCall, reportCommand, statusWriter } from './report-command.ts';
 
@@ -43,7 +43,7 @@ const completionTree: CommandNode = { ...tree, commands: [{ use: 'replay' }] };
 
 async function hostOf(io: ShellIo): Promise<WhatIfHost> {
   if (io.whatif) return io.whatif();
-  const { localHost } = await loadModule(() => import('../../whatif/local-host.ts'));
+  const { localHost } = await loadModule(() => import('../../experiments/whatif/local-host.ts'));
   return localHost(io.cluster ?? io.config);
 }
 

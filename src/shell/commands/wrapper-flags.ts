@@ -1,6 +1,6 @@
 // The flags of commands that run another command, shared by their implementations and by completion.
 
-import { Flags, flagList } from '../../command/flags.ts';
+import { Flags, flagList } from '../../base/command/flags.ts';
 import { type CommandContext, warnIgnored } from '../command.ts';
 
 export const wrapperFlags = {

@@ -1,7 +1,7 @@
-// Registers `yq`, which src/yq implements, and gives it the shell's streams, files and jq worker.
+// Registers `yq`, which src/tools/yq implements, and gives it the shell's streams, files and jq worker.
 
-import { runYq } from '../../yq/command.ts';
-import { yqFlags } from '../../yq/options.ts';
+import { runYq } from '../../tools/yq/command.ts';
+import { yqFlags } from '../../tools/yq/options.ts';
 import { err, out, type ShellCommand } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import { runJq } from './jq/worker-client.ts';

@@ -1,8 +1,8 @@
 import { beforeAll, expect, test, vi } from 'vitest';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { shellFilesOf } from '../../files/shell-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { shellFilesOf } from '../../base/files/shell-files.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import { collector } from '../interpreter/streams.ts';
 import { Shell } from '../shell.ts';
 

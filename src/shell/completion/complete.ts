@@ -1,11 +1,11 @@
 // Tab completion: finds the command at the end of a line and completes its last word from the registry.
 
-import { positionIn } from '../../command/complete.ts';
-import { flagList } from '../../command/flags.ts';
-import { scan } from '../../command/scan.ts';
-import { timeoutSignal } from '../../env/clock.ts';
-import { kubectlTree } from '../../kubectl/cli/complete.ts';
-import { commandsOf, wordsOf } from '../../lib/shell-commands.ts';
+import { positionIn } from '../../base/command/complete.ts';
+import { flagList } from '../../base/command/flags.ts';
+import { scan } from '../../base/command/scan.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
+import { commandsOf, wordsOf } from '../../base/lib/shell-commands.ts';
+import { kubectlTree } from '../../tools/kubectl/cli/complete.ts';
 import type { CommandContext } from '../command.ts';
 import { connect } from '../commands/ssh/connection.ts';
 import { nodeFileSystem } from '../commands/ssh/node-file-system.ts';

@@ -1,8 +1,8 @@
 // Completion of names: releases, containers, images, units and so on. Most come from the tool's own list command.
 
-import type { Position } from '../../command/complete.ts';
-import { kubectlNames } from '../../kubectl/cli/complete.ts';
-import { connect } from '../../kubectl/connect.ts';
+import type { Position } from '../../base/command/complete.ts';
+import { kubectlNames } from '../../tools/kubectl/cli/complete.ts';
+import { connect } from '../../tools/kubectl/connect.ts';
 import { shellAddons } from '../addons/registry.ts';
 import { type CommandContext, capture } from '../command.ts';
 import { nodeNames } from '../commands/ssh/connection.ts';

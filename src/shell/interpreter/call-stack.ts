@@ -1,6 +1,6 @@
 // The stack of functions and sourced files, as FUNCNAME, BASH_SOURCE, BASH_LINENO and `caller` show it.
 
-import { lineAt } from '../../lib/line-at.ts';
+import { lineAt } from '../../base/lib/line-at.ts';
 import type { State } from './state.ts';
 
 export const lineOf = ({ command }: Pick<State, 'command'>): string =>

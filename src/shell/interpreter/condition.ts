@@ -1,7 +1,7 @@
 // Conditional expressions on files, strings and numbers: [[ ... ]], [ ... ] and test.
 
 import type { TestExpression } from 'unbash';
-import type { Stats } from '../../files/file-system.ts';
+import type { Stats } from '../../base/files/file-system.ts';
 import { type CommandContext, ExpansionError, err } from '../command.ts';
 import { isDevice } from '../commands/devices.ts';
 import { filesIn } from '../filesystem.ts';

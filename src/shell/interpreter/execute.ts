@@ -3,10 +3,10 @@
 // to the event loop.
 
 import type { Command, CommandNode, Function as FunctionNode, ParsedScript, PipelineNode, Statement } from 'unbash';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { tooLarge } from '../../lib/buffer-limit.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { interruptedExitCode } from '../../lib/exit-codes.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { tooLarge } from '../../base/lib/buffer-limit.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../base/lib/exit-codes.ts';
 import { portOpened, startJob } from '../builtins/jobs.ts';
 import { type CommandContext, ControlFlow, DiscardLine, ExpansionError, err, FatalError } from '../command.ts';
 import { recordShellError } from '../commands/why/failed-commands.ts';

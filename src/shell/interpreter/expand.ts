@@ -1,8 +1,8 @@
 // Word expansion in bash's order: braces, tilde, parameters and substitutions, field splitting, and globbing.
 
 import { type Command, type HereDoc, type ParsedScript, parse, type Word, type WordPart } from 'unbash';
-import type { ShellFiles } from '../../files/shell-files.ts';
-import { memoize } from '../../lib/memoize.ts';
+import type { ShellFiles } from '../../base/files/shell-files.ts';
+import { memoize } from '../../base/lib/memoize.ts';
 import { expandEscapes } from '../builtins/escapes.ts';
 import { ExpansionError, FatalError } from '../command.ts';
 import { filesIn } from '../filesystem.ts';

@@ -1,6 +1,6 @@
 // Pathname expansion. It reads only the directories that a pattern can match.
 
-import type { ShellFiles } from '../../files/shell-files.ts';
+import type { ShellFiles } from '../../base/files/shell-files.ts';
 import { FatalError } from '../command.ts';
 import type { Options } from './options.ts';
 import { Pattern } from './pattern.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../command.ts';
 import { Shell } from '../shell.ts';
 import { collector } from './streams.ts';

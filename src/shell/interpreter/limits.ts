@@ -1,7 +1,7 @@
 // The shell runs on the page's main thread, so a runaway script must fail before it freezes the tab. Streams and files
-// are bounded by src/lib/buffer-limit.ts.
+// are bounded by src/base/lib/buffer-limit.ts.
 
-import { sleep } from '../../env/clock.ts';
+import { sleep } from '../../base/env/clock.ts';
 import { type CommandContext, ControlFlow, err, FatalError } from '../command.ts';
 
 const maxLength = 16 * 2 ** 20;

@@ -3,11 +3,11 @@
 // Invariant: a file that is being replaced keeps its stored content until `save` or until it has had output for
 // `holdMs`, and gets it back if a write fails in that time.
 
-import { FileError } from '../../files/file-system.ts';
-import { dirname } from '../../files/path.ts';
-import { type AsyncFileSystem, namingFile } from '../../files/shell-files.ts';
-import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import { FileError } from '../../base/files/file-system.ts';
+import { dirname } from '../../base/files/path.ts';
+import { type AsyncFileSystem, namingFile } from '../../base/files/shell-files.ts';
+import { BufferLimit, tooLarge } from '../../base/lib/buffer-limit.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 import type { Output } from './streams.ts';

@@ -1,7 +1,7 @@
 // Shell values may hold bytes that are not valid UTF-8. As in Python's "surrogateescape", a string represents the byte
 // 0xNN by the lone surrogate U+DCNN.
 
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
 
 const rawOffset = 0xdc00;
 const rawByte = /[\udc80-\udcff]/u;

@@ -1,7 +1,7 @@
 // Redirections (> >> < 2>&1 &> << <<< and /dev/null) for simple and compound commands.
 
 import type { Redirection } from 'unbash';
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { CommandContext } from '../command.ts';
 import { isDevice, readDevice } from '../commands/devices.ts';
 import { filesIn, missingDirectoryHint } from '../filesystem.ts';

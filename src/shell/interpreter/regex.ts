@@ -1,6 +1,6 @@
 // POSIX regular expressions, for [[ =~ ]].
 
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
 import { FatalError } from '../command.ts';
 
 /** POSIX character classes, which globs have too. */

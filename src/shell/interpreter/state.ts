@@ -1,7 +1,7 @@
 // Shell state: variables, functions, aliases and the working directory.
 
 import type { CommandNode, Function as FunctionNode } from 'unbash';
-import { home } from '../../files/path.ts';
+import { home } from '../../base/files/path.ts';
 import { ExpansionError } from '../command.ts';
 import type { FailedCommands } from '../commands/why/failed-commands.ts';
 import { evaluate } from './arithmetic.ts';

@@ -2,9 +2,9 @@
 // Invariants: a chunk requested by a command that has since exited goes to the next reader; a pipe notifies its writer
 // once when the reader closes.
 
-import type { Stats } from '../../files/file-system.ts';
-import { BufferLimit, tooLarge } from '../../lib/buffer-limit.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
+import type { Stats } from '../../base/files/file-system.ts';
+import { BufferLimit, tooLarge } from '../../base/lib/buffer-limit.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
 import { decodeInput, encodeValue } from './raw-bytes.ts';
 
 /** Returns a promise for backpressure when the reader is behind. Unbounded writers must await it. */

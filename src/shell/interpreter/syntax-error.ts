@@ -1,6 +1,6 @@
 // Reports a syntax error in a script, or in the text of `eval` or an alias.
 
-import type { ScriptError } from '../../lib/shell-parser.ts';
+import type { ScriptError } from '../../base/lib/shell-parser.ts';
 import { type CommandContext, err } from '../command.ts';
 import { errorSource } from './call-stack.ts';
 

@@ -1,7 +1,7 @@
 // The shell's commands that are real programs, compiled to WebAssembly. See docs/reference/terminal.md.
 
 import { programUrl } from '#shell-assets';
-import { loadModule } from '../../env/load-module.ts';
+import { loadModule } from '../../base/env/load-module.ts';
 import type { ShellCommand } from '../command.ts';
 import { moduleAt } from './modules.ts';
 import { programs } from './programs/manifest.ts';

@@ -1,8 +1,8 @@
 // The corrections for common mistakes with the utilities, most of which are habits from macOS.
 
-import { flagList } from '../../command/flags.ts';
-import { scan } from '../../command/scan.ts';
-import { mkdirHint } from '../../files/mkdir-hint.ts';
+import { flagList } from '../../base/command/flags.ts';
+import { scan } from '../../base/command/scan.ts';
+import { mkdirHint } from '../../base/files/mkdir-hint.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 

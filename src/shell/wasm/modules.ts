@@ -1,8 +1,8 @@
 // Fetches and compiles each WebAssembly module on first use.
 
-import { download } from '../../env/download.ts';
-import { bodyOf, gunzip, isGzip } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { download } from '../../base/env/download.ts';
+import { bodyOf, gunzip, isGzip } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 
 const modules = new Map<string, Promise<WebAssembly.Module>>();
 

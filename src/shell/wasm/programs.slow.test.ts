@@ -1,11 +1,11 @@
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import * as crypto from '../../env/crypto.ts';
-import { ScaledClock } from '../../env/scaled-clock.ts';
-import { Simulation } from '../../env/simulated/simulation.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { shellFilesOf } from '../../files/shell-files.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import * as crypto from '../../base/env/crypto.ts';
+import { ScaledClock } from '../../base/env/scaled-clock.ts';
+import { Simulation } from '../../base/env/simulated/simulation.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { shellFilesOf } from '../../base/files/shell-files.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../command.ts';
 import { collector } from '../interpreter/streams.ts';
 import { Shell } from '../shell.ts';

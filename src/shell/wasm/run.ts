@@ -1,8 +1,8 @@
 // Runs a WebAssembly program as a shell command.
 
-import { isCryptoOrdered } from '../../env/crypto.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { isCryptoOrdered } from '../../base/env/crypto.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { type CommandContext, err } from '../command.ts';
 import { missingDirectoryHint } from '../filesystem.ts';
 import { failureHints } from './hints.ts';

@@ -1,6 +1,6 @@
 // Commands that the terminal refuses although the real programs run them, because they would destroy files.
 
-import { absolute, home } from '../../files/path.ts';
+import { absolute, home } from '../../base/files/path.ts';
 import type { CommandContext } from '../command.ts';
 import { filesIn } from '../filesystem.ts';
 

@@ -1,6 +1,6 @@
 // Bounds the programs that run at once. Further ones wait in order, and fail if none ends for a while, as in bash.
 
-import { sleep } from '../../env/clock.ts';
+import { sleep } from '../../base/env/clock.ts';
 import type { CommandContext } from '../command.ts';
 
 const maxPrograms = 64;

@@ -1,9 +1,9 @@
 // Where a program runs. Each command has a worker to itself, so that ending a busy one affects no other.
 // Simulations must be deterministic, so there it runs in the calling thread and stops only at a system call.
 
-import { type Clock, sleep } from '../../env/clock.ts';
-import { isCryptoOrdered } from '../../env/crypto.ts';
-import { retainWorker } from '../../env/worker/retain-worker.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
+import { isCryptoOrdered } from '../../base/env/crypto.ts';
+import { retainWorker } from '../../base/env/worker/retain-worker.ts';
 import { startNodeThread } from './node-thread.ts';
 import type { Kernel, Launch, Thread } from './protocol.ts';
 import { startInstance } from './thread/instance.ts';

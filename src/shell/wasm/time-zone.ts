@@ -1,6 +1,6 @@
 // The programs cannot read a time zone database, so a zone's name becomes a POSIX TZ string with one year's rules.
 
-import { memoize } from '../../lib/memoize.ts';
+import { memoize } from '../../base/lib/memoize.ts';
 import { type CommandContext, err } from '../command.ts';
 
 const minute = 60_000;

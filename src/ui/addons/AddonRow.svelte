@@ -2,9 +2,9 @@
 <script lang="ts">
   import { ResourcesInUse } from '../../addons/manager/custom-resources.ts';
   import { type AddonReport, disableAddons, enableAddons } from '../../addons/manager/operations.ts';
-  import type { RestClient } from '../../client/rest/rest-client.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import { formatList } from '../../explain/explanation.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import type { RestClient } from '../../kubernetes/client/rest/rest-client.ts';
   import { announceChanges } from '../common/announce-changes.svelte.ts';
   import { useFeatures } from '../state/features.ts';
 

@@ -3,7 +3,7 @@
   import { onMount } from 'svelte';
   import { mixedNodesWarning } from '../../addons/manager/mixed-nodes.ts';
   import { type AddonReport, addonClient, listAddons } from '../../addons/manager/operations.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';

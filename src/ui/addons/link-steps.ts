@@ -1,7 +1,7 @@
 // What an add-on contributes to share links.
 
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 
 /** How a link recreates custom resources whose effect depends on their history. */
 export interface LinkSteps {

@@ -1,6 +1,6 @@
 <!-- Cluster-wide status banners, such as a failed start, a read-only tab or an unreachable API server. -->
 <script lang="ts">
-  import { pushTo } from '../../lib/maps.ts';
+  import { pushTo } from '../../base/lib/maps.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
 

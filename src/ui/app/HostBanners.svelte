@@ -3,9 +3,9 @@
   that may be what fails.
 -->
 <script lang="ts">
-  import { type DownloadFailures, watchDownloads } from '../../env/download-status.ts';
-  import { isTransient } from '../../env/file-response.ts';
-  import { hostStatusMeta } from '../../env/site-state.ts';
+  import { type DownloadFailures, watchDownloads } from '../../base/env/download-status.ts';
+  import { isTransient } from '../../base/env/file-response.ts';
+  import { hostStatusMeta } from '../../base/env/site-state.ts';
   import Icon from '../common/Icon.svelte';
   import { reload } from '../common/load-failures.ts';
   import { useFeatures } from '../state/features.ts';

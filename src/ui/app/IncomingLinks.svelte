@@ -18,7 +18,7 @@
     if (dialogs.offeredFile) hasIncomingSandbox = true;
   });
 
-  /** A server on another machine downloads only for browsers that have its link's code (src/bridge/site/access.ts). */
+  /** A server on another machine downloads only for browsers that have its link's code (src/cli/bridge/site/access.ts). */
   function sendAccessCode(code: string | undefined) {
     if (code) fetch('./access', { method: 'POST', body: code }).catch(() => {}); // a download reports the failure
   }

@@ -1,6 +1,6 @@
 <!-- In a tab that follows the cluster of another: says so, and moves the cluster here. -->
 <script lang="ts">
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
 

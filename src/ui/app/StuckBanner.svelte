@@ -1,7 +1,7 @@
 <!-- A banner that diagnoses an object once it has been stuck for a few seconds. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { splitKind } from '../../api/qualified-kind.ts';
+  import { splitKind } from '../../base/lib/qualified-kind.ts';
   import { announceChanges } from '../common/announce-changes.svelte.ts';
   import Banner from '../common/Banner.svelte';
   import Icon from '../common/Icon.svelte';

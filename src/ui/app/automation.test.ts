@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
 import { openAutomation } from './automation.ts';
 import { Workspace } from './workspace.ts';
 

@@ -1,8 +1,8 @@
 // Implements window.drydock, the page's scripting API, which types/drydock.d.ts declares.
 
 import type { Drydock, Files } from '../../../types/drydock.d.ts';
+import { version } from '../../base/lib/version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { version } from '../../lib/version.ts';
 import type { EditorFiles } from '../state/files/files.svelte.ts';
 import { repeat } from '../state/page-time.ts';
 import type { Workspace } from './workspace.ts';

@@ -1,7 +1,7 @@
 // Replaces the loading screen with the cause if the page's own script does not load.
 // scripts/lib/boot-error.ts inlines this, so that it runs whatever the host does to other files.
 
-import { scriptProblem } from '../../env/script-problem.ts';
+import { scriptProblem } from '../../base/env/script-problem.ts';
 
 async function explain(entry: string): Promise<void> {
   const imports = [...document.querySelectorAll<HTMLLinkElement>('link[rel=modulepreload]')].map(({ href }) => href);

@@ -1,6 +1,8 @@
 // Applies the site's course to the sandbox before its cluster starts: configuration, starter files and Helm repository.
 // CourseBanners.svelte then has its objects created.
 
+import { bytesOfBase64 } from '../../base/lib/encoding/base64.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import {
   configOf,
   currentSandbox,
@@ -9,14 +11,12 @@ import {
   readStored,
   writeStored,
 } from '../../cluster/storage/index.ts';
-import type { ImageMap } from '../../cri/image-map.ts';
+import type { ImageMap } from '../../kubernetes/cri/image-map.ts';
 import { entryFileOf } from '../../lessons/courses/entry-file.ts';
 import { givenImageMapKey, updateImageMap } from '../../lessons/courses/image-map.ts';
 import { loadCourse } from '../../lessons/courses/load.ts';
 import type { PublishedCourse } from '../../lessons/courses/published.ts';
 import { lessonClusters } from '../../lessons/runner/own-cluster.ts';
-import { bytesOfBase64 } from '../../lib/encoding/base64.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { loadFailures } from '../common/load-failures.ts';
 import { ownPaper } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';

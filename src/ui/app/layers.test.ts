@@ -10,7 +10,7 @@ type Paths = { path: string; pathNot?: string | string[] };
 const config: { forbidden: { name: string; from: Paths; to: Paths }[] } = createRequire(import.meta.url)(
   '../../../.dependency-cruiser.cjs',
 );
-const rules = config.forbidden.filter(({ name }) => name.startsWith('layers-ui'));
+const rules = config.forbidden.filter(({ name }) => name.startsWith('layers-src/ui'));
 
 const matches = (file: string, { path, pathNot = [] }: Paths) =>
   file.match(path) && ![pathNot].flat().some((pattern) => file.match(pattern));

@@ -4,10 +4,10 @@
 // Invariant: the shell (editor, files, layout) works before and without a cluster.
 
 import { type Component, mount } from 'svelte';
+import { messageOf } from '../../base/lib/errors.ts';
 import { siteCourse } from '../../cluster/browser/site.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { enterSandbox, openStorage, unsaved } from '../../cluster/storage/index.ts';
-import { messageOf } from '../../lib/errors.ts';
 import LoadFailureBanner from '../common/LoadFailureBanner.svelte';
 import { guardReload, watchLoadFailures } from '../common/load-failures.ts';
 import { readExamMode } from '../state/exam-mode.svelte.ts';

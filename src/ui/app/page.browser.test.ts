@@ -1,9 +1,9 @@
 import axe from 'axe-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { kindList } from '../../api/support/list.ts';
 import { lockNameOf } from '../../cluster/browser/page-lock.ts';
 import { currentSandbox } from '../../cluster/storage/sandboxes/list.ts';
+import { kindList } from '../../kubernetes/api/support/list.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { choose, openPage, openReady, webDeployment } from '../testing/open-page.ts';
 

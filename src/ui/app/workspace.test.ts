@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { event } from '../../base/trace/testing/event.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { readStored, writeStored } from '../../cluster/storage/sandboxes/settings.ts';
 import { closePage } from '../../cluster/storage/testing/close-page.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { event } from '../../trace/testing/event.ts';
 import { Workspace } from './workspace.ts';
 
 beforeEach(() => {

@@ -1,6 +1,6 @@
 <!-- The top bar's note on background downloads. Renders nothing when there are none. -->
 <script lang="ts">
-  import { type CacheProgress, watchDownloads } from '../../env/download-status.ts';
+  import { type CacheProgress, watchDownloads } from '../../base/env/download-status.ts';
   import { debounced } from '../state/page-time.ts';
 
   let progress = $state.raw<CacheProgress>({});

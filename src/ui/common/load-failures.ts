@@ -3,8 +3,8 @@
 // removed.
 
 import { SvelteMap, SvelteSet } from 'svelte/reactivity';
-import { scriptProblem } from '../../env/script-problem.ts';
-import { attempt, messageOf } from '../../lib/errors.ts';
+import { scriptProblem } from '../../base/env/script-problem.ts';
+import { attempt, messageOf } from '../../base/lib/errors.ts';
 
 /** The messages of Chromium and Firefox, of WebKit, and of Vite's preloader. There is no error type to test for. */
 const importFailure = /dynamically imported module|Importing a module script failed|Unable to preload CSS/;

@@ -1,7 +1,7 @@
 <!-- An object's diagnosis and suggested fix. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { splitKind } from '../../api/qualified-kind.ts';
+  import { splitKind } from '../../base/lib/qualified-kind.ts';
   import { hasFailed, otherFindings, ruledOutLabel } from '../../explain/causes/render.ts';
   import type { Diagnosis } from '../../explain/diagnose/diagnose.ts';
   import { describeChecks } from '../../explain/explanation.ts';

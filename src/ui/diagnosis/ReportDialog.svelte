@@ -1,9 +1,9 @@
 <!-- Shows the report about an object, so that the user can read it before copying or downloading it. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { splitKind } from '../../api/qualified-kind.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
+  import { splitKind } from '../../base/lib/qualified-kind.ts';
   import type { ObjectKey } from '../../explain/explanation.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';

@@ -4,7 +4,7 @@
 </script>
 
 <script lang="ts">
-  import type { Mistake } from '../../kubectl/advice/index.ts';
+  import type { Mistake } from '../../tools/kubectl/advice/index.ts';
   import { announce } from '../common/announce.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';

@@ -1,10 +1,10 @@
 <!-- The editor: file tabs, Monaco (a textarea until it loads), Apply, Delete and their result. -->
 <script lang="ts">
   import { onMount, tick, untrack } from 'svelte';
-  import type { Place } from '../../kubectl/advice/locate.ts';
-  import { formatSize } from '../../lib/encoding/bytes.ts';
-  import { plainLines } from '../../lib/encoding/text.ts';
-  import { isYours } from '../../trace/event.ts';
+  import { formatSize } from '../../base/lib/encoding/bytes.ts';
+  import { plainLines } from '../../base/lib/encoding/text.ts';
+  import { isYours } from '../../base/trace/event.ts';
+  import type { Place } from '../../tools/kubectl/advice/locate.ts';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
   import { examMode } from '../state/exam-mode.svelte.ts';
@@ -18,7 +18,7 @@
   import Project from './project/Project.svelte';
 
   // Lazy, because the YAML parser is larger than the rest of the initial bundle.
-  const loadLocate = () => import('../../kubectl/advice/locate.ts');
+  const loadLocate = () => import('../../tools/kubectl/advice/locate.ts');
   const programPanel = () => import('./ProgramPanel.svelte');
   const chartOrKustomizationFile = /Chart\.|values|templates\/|ustomization/;
   const features = useFeatures();
@@ -205,14 +205,14 @@
     const { name } = file;
     files.typed(name, text);
     const saved = files.get(name)?.text;
-    const { findMistakes } = await import('../../kubectl/advice/index.ts');
+    const { findMistakes } = await import('../../tools/kubectl/advice/index.ts');
     const problems = findMistakes(text);
     const done = problems.length === 0 ? ['Fixed. Apply the file again.'] : [];
     editorState.setOutcome(name, { ok: problems.length === 0, done, failed: [], problems, text: saved });
   }
 
   async function fixAll() {
-    const { fixAll } = await import('../../kubectl/advice/index.ts');
+    const { fixAll } = await import('../../tools/kubectl/advice/index.ts');
     if (file) await applyFix(fixAll(file.text));
   }
 </script>

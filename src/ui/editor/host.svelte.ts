@@ -1,9 +1,9 @@
 // Starts and stops the editor's extensions.
 
 import { untrack } from 'svelte';
-import { nameOf } from '../../files/path.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
-import type { ManifestFile } from '../../manifests/manifest.ts';
+import { nameOf } from '../../base/files/path.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
+import type { ManifestFile } from '../../tools/manifests/manifest.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { debounced } from '../state/page-time.ts';

@@ -1,9 +1,9 @@
 <!-- Adds a change: a file to apply, or an object to delete. -->
 <script lang="ts">
-  import { readApply } from '../../explore/input.ts';
-  import { type Change, describeChange } from '../../explore/scenario.ts';
-  import { messageOf } from '../../lib/errors.ts';
-  import { isManifestName } from '../../manifests/limits.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
+  import { readApply } from '../../experiments/explore/input.ts';
+  import { type Change, describeChange } from '../../experiments/explore/scenario.ts';
+  import { isManifestName } from '../../tools/manifests/limits.ts';
   import { announce } from '../common/announce.ts';
   import { useFeatures } from '../state/features.ts';
   import { isDefinition } from './manifest-files.ts';

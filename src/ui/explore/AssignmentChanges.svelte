@@ -1,6 +1,6 @@
 <!-- The changes with which an assignment's program is explored. -->
 <script lang="ts">
-  import { describeChange, type Scenario } from '../../explore/scenario.ts';
+  import { describeChange, type Scenario } from '../../experiments/explore/scenario.ts';
   import { isDefinition } from './manifest-files.ts';
 
   let { scenario }: { scenario: Scenario } = $props();

@@ -1,8 +1,8 @@
 <!-- The changes to explore. The user can leave some out, reorder them, and add more. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { describeChange } from '../../explore/scenario.ts';
-  import { toYaml } from '../../lib/encoding/yaml.ts';
+  import { toYaml } from '../../base/lib/encoding/yaml.ts';
+  import { describeChange } from '../../experiments/explore/scenario.ts';
   import { announce } from '../common/announce.ts';
   import Icon from '../common/Icon.svelte';
   import HighlightedYaml from '../common/yaml/HighlightedYaml.svelte';

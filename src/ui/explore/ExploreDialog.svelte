@@ -1,7 +1,7 @@
 <!-- Explores a program with the user's changes, and shows the result. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { progressText } from '../../explore/text/report-text.ts';
+  import { progressText } from '../../experiments/explore/text/report-text.ts';
   import Dialog from '../common/Dialog.svelte';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';

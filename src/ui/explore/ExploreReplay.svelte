@@ -1,8 +1,8 @@
 <!-- The replay of an explored run, beside the run without faults. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { Names, noRandomNames } from '../../explore/oracle/names.ts';
-  import { coverageSentences, failureSentences, headline } from '../../explore/text/report-text.ts';
+  import { Names, noRandomNames } from '../../experiments/explore/oracle/names.ts';
+  import { coverageSentences, failureSentences, headline } from '../../experiments/explore/text/report-text.ts';
   import ReplayDialog from '../replay/ReplayDialog.svelte';
   import { useFeatures } from '../state/features.ts';
 

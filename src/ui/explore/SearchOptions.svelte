@@ -1,7 +1,7 @@
 <!-- The number of faults, the budget, and the user's invariants and exclusions. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { faultLimit } from '../../explore/search.ts';
+  import { faultLimit } from '../../experiments/explore/search.ts';
   import Icon from '../common/Icon.svelte';
   import type { ExploreSession } from './session.svelte.ts';
 

@@ -1,13 +1,13 @@
 <!-- How a search ended. Only a complete search of the present program looks like a pass. -->
 <script lang="ts">
-  import type { Failure } from '../../explore/report.ts';
+  import type { Failure } from '../../experiments/explore/report.ts';
   import {
     coverageSentences,
     failureSentences,
     headline,
     otherDifferences,
     stoppedText,
-  } from '../../explore/text/report-text.ts';
+  } from '../../experiments/explore/text/report-text.ts';
   import Icon from '../common/Icon.svelte';
   import Prose from '../common/Prose.svelte';
   import { useFeatures } from '../state/features.ts';

@@ -1,6 +1,6 @@
 // The changes in the Explore dialog: those that were proposed and those that the user added, in the user's order.
 
-import type { Change } from '../../explore/scenario.ts';
+import type { Change } from '../../experiments/explore/scenario.ts';
 import type { ManifestFiles } from './manifest-files.ts';
 import type { ProposedChange } from './proposal.ts';
 

@@ -1,8 +1,13 @@
 // What the dialog reads from the page's cluster.
 
-import type { CustomResourceDefinition } from '../../api/generated/types.ts';
-import { discoverResources, type KubernetesObject, RestClient, resourceForKind } from '../../client/index.ts';
-import { fetchAt } from '../../client/rest/at-revision.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/api/generated/types.ts';
+import {
+  discoverResources,
+  type KubernetesObject,
+  RestClient,
+  resourceForKind,
+} from '../../kubernetes/client/index.ts';
+import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
 import type { ProposalSource } from './proposal.ts';
 
 interface ClusterReader extends Pick<ProposalSource, 'read'> {

@@ -1,13 +1,13 @@
 // Finds the editor's file that holds given objects, so that a change can be named by it.
 
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import type { KubernetesObject } from '../../client/index.ts';
-import type { Apply } from '../../explore/scenario.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { plainLines } from '../../lib/encoding/text.ts';
-import { attempt } from '../../lib/errors.ts';
-import { isManifestName, isTemplate } from '../../manifests/limits.ts';
-import { parseManifests } from '../../manifests/parse.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { plainLines } from '../../base/lib/encoding/text.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { Apply } from '../../experiments/explore/scenario.ts';
+import type { KubernetesObject } from '../../kubernetes/client/index.ts';
+import { isManifestName, isTemplate } from '../../tools/manifests/limits.ts';
+import { parseManifests } from '../../tools/manifests/parse.ts';
 import { normalized } from './sent-object.ts';
 
 export interface ManifestFiles {

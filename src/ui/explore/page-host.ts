@@ -1,9 +1,9 @@
 // The page's `ExploreHost`, which its terminals and its dialog share.
 
-import { simulatorWorker } from '../../env/worker/simulator-worker.ts';
-import type { ExploreHost } from '../../explore/host.ts';
-import { recordRuns } from '../../explore/record-runs.ts';
-import { openWorkerPool } from '../../lib/async/worker-pool.ts';
+import { simulatorWorker } from '../../base/env/worker/simulator-worker.ts';
+import { openWorkerPool } from '../../base/lib/async/worker-pool.ts';
+import type { ExploreHost } from '../../experiments/explore/host.ts';
+import { recordRuns } from '../../experiments/explore/record-runs.ts';
 import type { Features } from '../state/features.ts';
 
 /** Each worker holds a simulated cluster and an interpreter, so this bounds the memory. */

@@ -1,8 +1,8 @@
 // Adds what the changes need from the page's cluster, and a simulated one lacks: definitions and namespaces.
 
-import type { CustomResourceDefinition } from '../../api/generated/types.ts';
-import type { KubernetesObject } from '../../client/index.ts';
-import type { Change } from '../../explore/scenario.ts';
+import type { Change } from '../../experiments/explore/scenario.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/api/generated/types.ts';
+import type { KubernetesObject } from '../../kubernetes/client/index.ts';
 import { isDefinition } from './manifest-files.ts';
 import { normalized } from './sent-object.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeChange } from '../../explore/scenario.ts';
+import { describeChange } from '../../experiments/explore/scenario.ts';
 import { open } from '../share/testing/sharer.ts';
 import { openClusterReader } from './cluster-reader.ts';
 import { manifestFilesOf } from './manifest-files.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { CustomResourceDefinition } from '../../api/generated/types.ts';
-import { type Change, describeChange } from '../../explore/scenario.ts';
-import { defaults } from '../../explore/search.ts';
-import type { Mark } from '../../trace/history.ts';
+import type { Mark } from '../../base/trace/history.ts';
+import { type Change, describeChange } from '../../experiments/explore/scenario.ts';
+import { defaults } from '../../experiments/explore/search.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/api/generated/types.ts';
 import { ChangeList } from './change-list.svelte.ts';
 import { manifestFilesOf } from './manifest-files.ts';
 import { neededDefinitions, withNamespaces } from './prerequisites.ts';

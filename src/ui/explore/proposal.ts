@@ -3,15 +3,15 @@
 // Invariant: together, the changes can be made in an empty cluster in which the program runs.
 
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import { resources } from '../../api/resources.ts';
-import type { KubernetesObject } from '../../client/index.ts';
-import type { ObjectReference } from '../../env/trace.ts';
-import { generatedPrefix } from '../../explore/oracle/names.ts';
-import type { Change, Delete } from '../../explore/scenario.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { fieldChanges, formatValue } from '../../lib/field-changes.ts';
-import type { Mark } from '../../trace/history.ts';
+import type { ObjectReference } from '../../base/env/trace.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { fieldChanges, formatValue } from '../../base/lib/field-changes.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { Mark } from '../../base/trace/history.ts';
+import { generatedPrefix } from '../../experiments/explore/oracle/names.ts';
+import type { Change, Delete } from '../../experiments/explore/scenario.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import type { KubernetesObject } from '../../kubernetes/client/index.ts';
 import { fileWith, isDefinition, keyOf, type ManifestFiles } from './manifest-files.ts';
 import { sentObject } from './sent-object.ts';
 

@@ -1,12 +1,12 @@
 // Recovers what the user sent from a stored object, to which controllers and the API server have added.
 
-import type { ManagedFieldsEntry } from '../../api/generated/types.ts';
-import { FieldSet } from '../../api/managed-fields/field-set.ts';
-import type { KubernetesObject } from '../../client/index.ts';
-import { withoutServerFields } from '../../kubectl/export/objects.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { isObject } from '../../lib/is-object.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import type { ManagedFieldsEntry } from '../../kubernetes/api/generated/types.ts';
+import { FieldSet } from '../../kubernetes/api/managed-fields/field-set.ts';
+import type { KubernetesObject } from '../../kubernetes/client/index.ts';
+import { withoutServerFields } from '../../tools/kubectl/export/objects.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 
 /** Whether the key of a field set, "k:" and the identifying fields or "v:" and the value, names this item of a list. */
 function namesItem(key: string, item: unknown): boolean {

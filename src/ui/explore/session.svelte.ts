@@ -2,16 +2,16 @@
 // closed, and the learner can fix the program and search the same changes again.
 
 import { tick } from 'svelte';
-import type { CustomResourceDefinition } from '../../api/generated/types.ts';
-import { assignmentScenario } from '../../explore/assignments.ts';
-import type { Exploration } from '../../explore/host.ts';
-import { type RecordedExploration, recordRuns } from '../../explore/record-runs.ts';
-import type { Progress } from '../../explore/report.ts';
-import type { ProgramScenario } from '../../explore/scenario.ts';
-import { defaults, search } from '../../explore/search.ts';
-import { headline } from '../../explore/text/report-text.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import { assignmentScenario } from '../../experiments/explore/assignments.ts';
+import type { Exploration } from '../../experiments/explore/host.ts';
+import { type RecordedExploration, recordRuns } from '../../experiments/explore/record-runs.ts';
+import type { Progress } from '../../experiments/explore/report.ts';
+import type { ProgramScenario } from '../../experiments/explore/scenario.ts';
+import { defaults, search } from '../../experiments/explore/search.ts';
+import { headline } from '../../experiments/explore/text/report-text.ts';
+import type { CustomResourceDefinition } from '../../kubernetes/api/generated/types.ts';
 import { announce } from '../common/announce.ts';
 import { rewindOf } from '../rewind/rewind.svelte.ts';
 import { sentenceOf } from '../sandboxes/format.ts';

@@ -1,10 +1,10 @@
 // The `explore` command that does the same as the dialog.
 
-import type { Apply, Change, Scenario } from '../../explore/scenario.ts';
-import { defaults } from '../../explore/search.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
-import { formatDuration } from '../../lib/go-duration.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import { formatDuration } from '../../base/lib/go-duration.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
+import type { Apply, Change, Scenario } from '../../experiments/explore/scenario.ts';
+import { defaults } from '../../experiments/explore/search.ts';
 import { isDefinition, type ManifestFiles } from './manifest-files.ts';
 
 const hasOnlyDefinitions = ({ apply }: Apply) => apply.every(isDefinition);

@@ -1,7 +1,7 @@
 // Predefined fault scenarios. Each picks its current target and can be undone.
 
-import type { Deployment } from '../../api/generated/types.ts';
 import type { FaultKind } from '../../explain/faults/fault-causes.ts';
+import type { Deployment } from '../../kubernetes/api/generated/types.ts';
 import type { Features } from '../state/features.ts';
 import { rackScenarios } from './rack-scenarios.ts';
 import { clearFault, injectedFaults } from './rows.ts';

@@ -1,6 +1,6 @@
 // Starts a live figure: one view of a throwaway cluster, for embedding in another page.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { watchLoadFailures } from '../common/load-failures.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
 import { runWhileVisible } from './visibility.ts';

@@ -1,18 +1,18 @@
 // Starts a figure's cluster, replays its recipe and mounts its UI.
 
 import { mount } from 'svelte';
+import { collectGarbageAfterWork } from '../../base/env/gc.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { importEntries } from '../../base/files/archive.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
 import { startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { nodeHost } from '../../cluster/in-process/node-host.ts';
 import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
 import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { collectGarbageAfterWork } from '../../env/gc.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
 import { examplePath } from '../../explain/packet-path/example.ts';
-import { importEntries } from '../../files/archive.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { messageOf } from '../../lib/errors.ts';
 import { prepareForTranslation } from '../app/translation/prepare.ts';
 import { Workspace } from '../app/workspace.ts';
 import { addonsReady } from '../share/addons.ts';

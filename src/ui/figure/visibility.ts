@@ -1,7 +1,7 @@
 // Lets time pass only while the figure is on screen.
 
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { realNow } from '../../env/scaled-clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { realNow } from '../../base/env/scaled-clock.ts';
 import { repeat, suspendRepeats } from '../state/page-time.ts';
 
 /**

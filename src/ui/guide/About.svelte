@@ -1,11 +1,11 @@
 <!-- The version, diagnostics for a bug report, where to send it, and the privacy page. -->
 <script lang="ts">
   import { onMount, tick } from 'svelte';
-  import { addonStatePath } from '../../api/addon-state.ts';
-  import { estimateStorage } from '../../env/storage-estimate.ts';
-  import { manualUrl } from '../../lib/manual.ts';
-  import { parseReportUrl, reportUrlMeta } from '../../lib/report-url.ts';
-  import { version } from '../../lib/version.ts';
+  import { estimateStorage } from '../../base/env/storage-estimate.ts';
+  import { manualUrl } from '../../base/lib/manual.ts';
+  import { parseReportUrl, reportUrlMeta } from '../../base/lib/report-url.ts';
+  import { version } from '../../base/lib/version.ts';
+  import { addonStatePath } from '../../kubernetes/api/addon-state.ts';
   import { useFeatures } from '../state/features.ts';
   import { bugReport, type ReportInput } from './bug-report.ts';
 

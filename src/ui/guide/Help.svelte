@@ -1,8 +1,8 @@
 <!-- The help dialog. -->
 <script lang="ts">
+  import { manualUrl } from '../../base/lib/manual.ts';
   import { dockerClusterOf } from '../../cluster/sandbox/kinds.ts';
   import { currentSandbox, loadPage } from '../../cluster/storage/index.ts';
-  import { manualUrl } from '../../lib/manual.ts';
   import Dialog from '../common/Dialog.svelte';
   import Glossary from '../glossary/Glossary.svelte';
   import { useFeatures } from '../state/features.ts';

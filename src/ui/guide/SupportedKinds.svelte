@@ -1,6 +1,6 @@
 <!-- A searchable list of supported kinds and ignored fields, as in docs/reference/differences.md. Loaded on demand. -->
 <script lang="ts">
-  import type { fieldList, kindList } from '../../api/support/list.ts';
+  import type { fieldList, kindList } from '../../kubernetes/api/support/list.ts';
 
   let areas = $state.raw<ReturnType<typeof kindList>>([]);
   let fields = $state.raw<ReturnType<typeof fieldList>>([]);
@@ -8,7 +8,7 @@
 
   async function load(event: Event) {
     if (!(event.currentTarget as HTMLDetailsElement).open || areas.length > 0) return;
-    const list = await import('../../api/support/list.ts');
+    const list = await import('../../kubernetes/api/support/list.ts');
     areas = list.kindList();
     fields = list.fieldList();
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { version } from '../../base/lib/version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { version } from '../../lib/version.ts';
 import { bugReport, type ReportInput } from './bug-report.ts';
 
 const secret = 'ada-lovelace';

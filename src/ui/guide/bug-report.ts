@@ -2,11 +2,11 @@
 // agent, it has only numbers and words from Drydock's source. Names, URLs and error messages can hold users' data.
 
 import { listedAddons } from '../../addons/registry.ts';
-import { addonSpecOf } from '../../api/addon-state.ts';
-import type { ConfigMap } from '../../api/generated/types.ts';
+import { version } from '../../base/lib/version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { components } from '../../cluster/config/config.ts';
-import { version } from '../../lib/version.ts';
+import { addonSpecOf } from '../../kubernetes/api/addon-state.ts';
+import type { ConfigMap } from '../../kubernetes/api/generated/types.ts';
 
 export interface ReportInput {
   browser: {

@@ -1,7 +1,7 @@
 <!-- The chain of causes from the user's action to a trace event. Each row opens the timeline. -->
 <script lang="ts">
+  import { isYours, type TraceEvent } from '../../base/trace/event.ts';
   import { causalChain } from '../../explain/narrate/causal-chain.ts';
-  import { isYours, type TraceEvent } from '../../trace/event.ts';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';
   import { formatElapsed } from '../timeline/describe.ts';

@@ -1,6 +1,6 @@
 <!-- The output of `kubectl describe`, refreshed when the object changes. -->
 <script lang="ts">
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import { useFeatures } from '../state/features.ts';
 
   interface Props {

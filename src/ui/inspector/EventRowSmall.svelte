@@ -1,7 +1,7 @@
 <!-- An event in a narrow column. -->
 <script lang="ts">
+  import type { TraceEvent } from '../../base/trace/event.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
-  import type { TraceEvent } from '../../trace/event.ts';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';
   import { familyOf, withDisplayNames } from '../timeline/components.ts';

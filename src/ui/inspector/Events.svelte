@@ -1,6 +1,6 @@
 <!-- Summaries of an object's Events, newest first. "Why?" shows the raw Events and their causes. -->
 <script lang="ts">
-  import { qualifiedKind } from '../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
   import { timeOfEvent } from '../../explain/cluster-reader.ts';
   import { countOf, sourceOf } from '../../explain/narrate/event-group.ts';
   import { type EventSummary, summarizeEvents } from '../../explain/narrate/event-summaries.ts';

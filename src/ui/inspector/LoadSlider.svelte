@@ -1,6 +1,6 @@
 <!-- How many requests a second the page sends to a Service. -->
 <script lang="ts">
-  import type { Service } from '../../api/generated/types.ts';
+  import type { Service } from '../../kubernetes/api/generated/types.ts';
   import { counted } from '../common/counted.ts';
   import { useFeatures } from '../state/features.ts';
   import { rates, ServiceLoad } from '../state/load.svelte.ts';

@@ -1,8 +1,8 @@
 <!-- The addresses on localhost at which Docker nodes publish a Service. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import type { Service } from '../../api/generated/types.ts';
   import type { PublishedServicePort } from '../../cluster/processes/docker/port-publisher.ts';
+  import type { Service } from '../../kubernetes/api/generated/types.ts';
   import { publishedPorts } from '../../shell/commands/curl/published-ports.ts';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';

@@ -1,9 +1,9 @@
 <!-- An object: summary, YAML, events, causes, logs, and what can be done to it. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Pod, Service } from '../../api/generated/types.ts';
-  import { qualifiedKind } from '../../api/qualified-kind.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
+  import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+  import type { Pod, Service } from '../../kubernetes/api/generated/types.ts';
   import { type AddonViewId, addonViews } from '../addons/registry.ts';
   import { announce } from '../common/announce.ts';
   import { counted } from '../common/counted.ts';

@@ -1,7 +1,7 @@
 <!-- A process's recent actions and the underlying trace events. -->
 <script lang="ts">
+  import type { TraceEvent } from '../../base/trace/event.ts';
   import { describeAction } from '../../explain/narrate/action-text.ts';
-  import type { TraceEvent } from '../../trace/event.ts';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';
   import { familyOf, withDisplayNames } from '../timeline/components.ts';

@@ -1,9 +1,9 @@
 <!-- Inspects a process: status, internal state, activity and fault controls. -->
 <script lang="ts">
+  import type { Json } from '../../base/env/env.ts';
+  import { dateBefore } from '../../base/lib/async/date-steps.ts';
   import type { ProcessRole } from '../../cluster/config/config.ts';
-  import type { Json } from '../../env/env.ts';
   import { describeProcess } from '../../explain/narrate/process.ts';
-  import { dateBefore } from '../../lib/async/date-steps.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';

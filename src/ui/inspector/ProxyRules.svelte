@@ -1,9 +1,9 @@
 <!-- Explains kube-proxy's rules for a Service on one node, and switches the proxy mode. -->
 <script lang="ts">
-  import type { ConfigMap, Service } from '../../api/generated/types.ts';
-  import { clusterCidrIn, modeIn, proxyModes } from '../../proxy/backend.ts';
-  import { explainRules, listing } from '../../proxy/explain-rules.ts';
-  import { routesOf } from '../../proxy/routes.ts';
+  import type { ConfigMap, Service } from '../../kubernetes/api/generated/types.ts';
+  import { clusterCidrIn, modeIn, proxyModes } from '../../kubernetes/proxy/backend.ts';
+  import { explainRules, listing } from '../../kubernetes/proxy/explain-rules.ts';
+  import { routesOf } from '../../kubernetes/proxy/routes.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';

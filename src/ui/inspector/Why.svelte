@@ -1,6 +1,6 @@
 <!-- The Why? tab: an object's diagnosis, its chain of causes and the full trace. -->
 <script lang="ts">
-  import type { TraceEvent } from '../../trace/event.ts';
+  import type { TraceEvent } from '../../base/trace/event.ts';
   import Diagnosis from '../diagnosis/Diagnosis.svelte';
   import { examMode } from '../state/exam-mode.svelte.ts';
   import { useFeatures } from '../state/features.ts';

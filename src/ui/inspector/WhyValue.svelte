@@ -1,7 +1,7 @@
 <!-- Explains one value of an object: its meaning, its last change and the cause. -->
 <script lang="ts">
-  import { fetchAt } from '../../client/rest/at-revision.ts';
   import { type LastChange, lastChange } from '../../explain/fields/last-change.ts';
+  import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
   import GlossaryProse from '../glossary/GlossaryProse.svelte';
   import { useFeatures } from '../state/features.ts';
   import type { KubeObject } from '../state/kube.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Service } from '../../api/generated/types.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import { localAddressesOf } from './local-addresses.ts';
 
 const ports = [{ port: 80 }, { port: 443, nodePort: 30443 }, { port: 5432, nodePort: 30432 }];

@@ -1,7 +1,7 @@
 // Where programs on the user's computer reach a Service whose ports Docker nodes publish.
 
-import type { Service } from '../../api/generated/types.ts';
 import type { PublishedServicePort } from '../../cluster/processes/docker/port-publisher.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
 import { nonHttpPorts } from '../common/non-http-ports.ts';
 
 export interface LocalAddress extends Pick<PublishedServicePort, 'title' | 'error'> {

@@ -1,13 +1,13 @@
 import { beforeAll, expect, test } from 'vitest';
-import { fetchAt } from '../../client/rest/at-revision.ts';
 import { useSimulatedCluster } from '../../cluster/testing/simulated-cluster.ts';
 import { find } from '../../explain/cluster-reader.ts';
 import { createClusterReader } from '../../explain/create-reader.ts';
 import { lastChange } from '../../explain/fields/last-change.ts';
 import { explainSummaryValue } from '../../explain/fields/summary-values.ts';
 import { causalChain } from '../../explain/narrate/causal-chain.ts';
-import { collect } from '../../kubectl/collect.ts';
-import { createKubeconfig, runKubectl } from '../../kubectl/index.ts';
+import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
+import { collect } from '../../tools/kubectl/collect.ts';
+import { createKubeconfig, runKubectl } from '../../tools/kubectl/index.ts';
 import { kinds, pathOf } from '../state/kube.ts';
 import { readerOf, summaryOf } from './summary.ts';
 

@@ -1,6 +1,6 @@
 // Builds the inspector's summary rows for each kind of object.
 
-import { emulatedContainers } from '../../api/emulation.ts';
+import { emulatedContainers } from '../../kubernetes/api/emulation.ts';
 import type {
   CronJob,
   DaemonSet,
@@ -19,7 +19,7 @@ import type {
   StatefulSet,
   Taint,
   V2HorizontalPodAutoscaler,
-} from '../../api/generated/types.ts';
+} from '../../kubernetes/api/generated/types.ts';
 import { ageOf, type KubeObject, viewNode, viewPod } from '../state/kube.ts';
 
 export type Row = readonly [string, string | number | undefined];

@@ -1,6 +1,6 @@
 <!-- Reports that an API server's encryption configuration cannot read a stored object. -->
 <script lang="ts">
-  import { manualUrl } from '../../lib/manual.ts';
+  import { manualUrl } from '../../base/lib/manual.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';

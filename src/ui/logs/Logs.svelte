@@ -1,7 +1,7 @@
 <!-- The logs and Events of an object's pods, merged by time. -->
 <script lang="ts">
-  import type { CoreV1Event, Pod } from '../../api/generated/types.ts';
-  import { qualifiedKind } from '../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+  import type { CoreV1Event, Pod } from '../../kubernetes/api/generated/types.ts';
   import { announceChanges } from '../common/announce-changes.svelte.ts';
   import { useFeatures } from '../state/features.ts';
   import { keyOf, viewNode } from '../state/kube.ts';

@@ -1,9 +1,9 @@
 // The kubectl command that prints the logs that the viewer shows.
 
-import type { Deployment, Pod, Service } from '../../api/generated/types.ts';
-import { formatLabelSelector } from '../../api/selection/labels.ts';
+import { shellQuote } from '../../base/lib/shell-quote.ts';
 import { namespaceFlag } from '../../explain/explanation.ts';
-import { shellQuote } from '../../lib/shell-quote.ts';
+import type { Deployment, Pod, Service } from '../../kubernetes/api/generated/types.ts';
+import { formatLabelSelector } from '../../kubernetes/api/selection/labels.ts';
 import type { KubeObject, ObjectKey } from '../state/kube.ts';
 import type { Filter } from './buffer.ts';
 

@@ -3,11 +3,11 @@
 // Invariant: no line is added twice. A container's instances run one after another, so a single cursor (the last
 // timestamp, and the number of lines that have it) covers them all, whichever instance the kubelet serves.
 
-import type { ContainerState, ContainerStatus } from '../../api/generated/types.ts';
-import { apiPath } from '../../api/paths.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { chunksOf } from '../../lib/async/chunks.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { chunksOf } from '../../base/lib/async/chunks.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import type { ContainerState, ContainerStatus } from '../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../kubernetes/api/paths.ts';
 import { pause } from '../state/page-time.ts';
 import { type LogBuffer, maxLineLength, type Source } from './buffer.ts';
 

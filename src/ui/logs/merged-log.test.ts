@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { ContainerStatus, CoreV1Event, Pod } from '../../api/generated/types.ts';
-import { ContainerLog } from '../../cri/hollow/log.ts';
-import { logFormatter } from '../../cri/log-format.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import type { ContainerStatus, CoreV1Event, Pod } from '../../kubernetes/api/generated/types.ts';
+import { logFormatter } from '../../kubernetes/cri/log-format.ts';
+import { ContainerLog } from '../../nodes/hollow/log.ts';
 import { later } from '../state/page-time.ts';
 import { type Filter, maxEntries, maxLineLength } from './buffer.ts';
 import { MergedLog, maxStreams } from './merged-log.ts';

@@ -1,9 +1,9 @@
 // Follows the containers of a changing set of pods, and collects Events, into one buffer.
 
-import type { ContainerStatus, CoreV1Event, Pod } from '../../api/generated/types.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
 import { timeOfEvent } from '../../explain/cluster-reader.ts';
 import { containerOf, countOf } from '../../explain/narrate/event-group.ts';
+import type { ContainerStatus, CoreV1Event, Pod } from '../../kubernetes/api/generated/types.ts';
 import { later } from '../state/page-time.ts';
 import { LogBuffer } from './buffer.ts';
 import { ContainerReader, type Fetch } from './container-reader.ts';

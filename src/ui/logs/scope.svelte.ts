@@ -2,8 +2,8 @@
 // terminating pods, whose last lines matter, and follows owner references through custom resources.
 
 import { SvelteMap } from 'svelte/reactivity';
-import type { OwnerReference, Pod, Service } from '../../api/generated/types.ts';
-import { qualifiedKind } from '../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { OwnerReference, Pod, Service } from '../../kubernetes/api/generated/types.ts';
 import type { Features } from '../state/features.ts';
 import type { KubeObject, ObjectKey } from '../state/kube.ts';
 import { objectPath } from '../state/object-path.ts';

@@ -1,8 +1,8 @@
 // The manual's search box. Docsify's own plugin ranks by substring matches and cannot wait for its index.
 
 import MiniSearch, { type SearchOptions } from 'minisearch';
-import { downloadCurrentJson } from '../../env/download.ts';
-import { attempt } from '../../lib/errors.ts';
+import { downloadCurrentJson } from '../../base/env/download.ts';
+import { attempt } from '../../base/lib/errors.ts';
 
 const stopWord = /^(an?|are|can|do|does|how|i|in|is|my|of|the|to|what)$/i;
 /** A final "s" after at least three characters. */

@@ -8,8 +8,8 @@
 
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { hollowNotice } from '../../api/helpers/emulated-node.ts';
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
+  import { hollowNotice } from '../../kubernetes/api/helpers/emulated-node.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
   import { later } from '../state/page-time.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unwrap, visitorHeader, wrap } from '../../api/endpoints/visitor.ts';
+import { unwrap, visitorHeader, wrap } from '../../kubernetes/api/endpoints/visitor.ts';
 import type { RoutingContext } from '../../shell/commands/curl/routing.ts';
 import { Browser, type PageRequest } from './browser.ts';
 import { interceptNavigation } from './navigation.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { unwrap, viaKubectlProxy } from '../../api/endpoints/visitor.ts';
-import type { Service } from '../../api/generated/types.ts';
-import type { LocalPort } from '../../kubectl/io.ts';
-import { createKubeconfig } from '../../kubectl/kubeconfig.ts';
+import { unwrap, viaKubectlProxy } from '../../kubernetes/api/endpoints/visitor.ts';
+import type { Service } from '../../kubernetes/api/generated/types.ts';
+import type { LocalPort } from '../../tools/kubectl/io.ts';
+import { createKubeconfig } from '../../tools/kubectl/kubeconfig.ts';
 import { Browser, type PageRequest } from './browser.ts';
 import { siteOf } from './sites.ts';
 

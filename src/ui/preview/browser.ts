@@ -3,11 +3,11 @@
 // Invariant: a page's links, redirects and fetches reach only pods, never the internet or the API server, where they
 // would have admin rights. The API is readable only at a URL the user typed, while `kubectl proxy` runs.
 
-import { unwrap, viaKubectlProxy, visitorHeader, wrap } from '../../api/endpoints/visitor.ts';
-import { hollowNotice } from '../../api/helpers/emulated-node.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { openChannelSession } from '../../cluster/channel-session.ts';
 import { pageMistakeAdvice, pageMistakeReasons } from '../../explain/evidence/preview-causes.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { unwrap, viaKubectlProxy, visitorHeader, wrap } from '../../kubernetes/api/endpoints/visitor.ts';
+import { hollowNotice } from '../../kubernetes/api/helpers/emulated-node.ts';
 import {
   type BufferedRequest,
   type Connect,

@@ -1,7 +1,7 @@
 // Keeps the list of what the preview can open: published container ports, Services, Ingresses and the hosts of proxies.
 
 import { untrack } from 'svelte';
-import type { Ingress } from '../../api/generated/types.ts';
+import type { Ingress } from '../../kubernetes/api/generated/types.ts';
 import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
 import type { Features } from '../state/features.ts';
 import { later } from '../state/page-time.ts';

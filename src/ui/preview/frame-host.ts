@@ -2,7 +2,7 @@
 //
 // Invariants: the frame's messages are untrusted and go only through `Browser`; no request outlives the page.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Browser, PageRequest } from './browser.ts';
 import type { FromFrame, ResponseMessage, ShowPageMessage, SocketMessage } from './messages.ts';
 import type { Site } from './sites.ts';

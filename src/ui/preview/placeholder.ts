@@ -1,7 +1,7 @@
 // The placeholder page for pods on hollow nodes. It shows how the request would be routed.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { pluralize } from '../../lib/pluralize.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import type { Features } from '../state/features.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
 

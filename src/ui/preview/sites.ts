@@ -1,10 +1,10 @@
 // The sites that the preview lists: Service ports, hosts of Ingresses and add-ons, forwarded pod ports, ports that
 // containers publish, and `kubectl proxy`.
 
-import type { Ingress, Service } from '../../api/generated/types.ts';
-import type { LocalPort } from '../../kubectl/io.ts';
+import type { Ingress, Service } from '../../kubernetes/api/generated/types.ts';
 import { hostPublishers } from '../../shell/addons/registry.ts';
 import type { PublishedHost } from '../../shell/commands/curl/published-hosts.ts';
+import type { LocalPort } from '../../tools/kubectl/io.ts';
 import { nonHttpPorts } from '../common/non-http-ports.ts';
 import type { PreviewTarget } from '../state/layout.svelte.ts';
 

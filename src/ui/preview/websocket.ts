@@ -3,14 +3,14 @@
 // Invariants: a message is at most 16 MiB; any failure emits exactly one 'close', with code 1006 if the server sent
 // none.
 
+import { randomInt } from '../../base/env/random.ts';
+import { systemRandom } from '../../base/env/system-random.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
+import { concat, toBytes } from '../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { readLenientHeaders, readStatusLine, requestLine, serializeHead } from '../../base/lib/http/head.ts';
+import { ByteReader } from '../../base/lib/http/reader.ts';
 import type { TerminalSession } from '../../cluster/cluster.ts';
-import { randomInt } from '../../env/random.ts';
-import { systemRandom } from '../../env/system-random.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { concat, toBytes } from '../../lib/encoding/bytes.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { readLenientHeaders, readStatusLine, requestLine, serializeHead } from '../../lib/http/head.ts';
-import { ByteReader } from '../../lib/http/reader.ts';
 import type { SocketMessage } from './messages.ts';
 
 export type Connection = Pick<TerminalSession, 'stdin' | 'stdout' | 'close'>;

@@ -1,8 +1,8 @@
 <!-- Reports damaged etcd data. Without a quorum it offers recovery, and first shows what that would lose. -->
 <script lang="ts">
+  import { messageOf } from '../../base/lib/errors.ts';
   import type { EtcdRecovery } from '../../cluster/cluster.ts';
   import { loadPage, removeStored } from '../../cluster/storage/index.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';
 

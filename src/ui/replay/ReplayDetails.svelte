@@ -1,6 +1,6 @@
 <!-- The selected object at one step of a replay, or else the program's log. -->
 <script lang="ts">
-  import { objectKey } from '../../manifests/object.ts';
+  import { objectKey } from '../../tools/manifests/object.ts';
   import { reveal } from '../common/reveal.ts';
   import HighlightedYaml from '../common/yaml/HighlightedYaml.svelte';
   import { useFeatures } from '../state/features.ts';

@@ -4,9 +4,9 @@
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Replay } from '../../assignments/protocol.ts';
-  import type { KubernetesObject } from '../../client/index.ts';
-  import { type KubeObject, objectKey } from '../../manifests/object.ts';
+  import type { Replay } from '../../experiments/assignments/protocol.ts';
+  import type { KubernetesObject } from '../../kubernetes/client/index.ts';
+  import { type KubeObject, objectKey } from '../../tools/manifests/object.ts';
   import Dialog from '../common/Dialog.svelte';
   import Prose from '../common/Prose.svelte';
   import { provideFeatures, useFeatures } from '../state/features.ts';

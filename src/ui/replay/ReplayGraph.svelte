@@ -1,6 +1,6 @@
 <!-- The objects at one step of a replay. -->
 <script lang="ts">
-  import { objectKey } from '../../manifests/object.ts';
+  import { objectKey } from '../../tools/manifests/object.ts';
   import { useFeatures } from '../state/features.ts';
   import Canvas from '../views/objects/Canvas.svelte';
   import { buildGraph } from '../views/objects/graph.ts';

@@ -1,8 +1,8 @@
 // Relates the rows of two runs that have the same changes of the user, so that they can be stepped together.
 
 import { diffArrays } from 'diff';
+import { describeIntents } from '../../base/trace/intent-text.ts';
 import type { Row } from '../../explain/sequence/rows.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
 import type { Recording } from './recording.ts';
 
 export interface Alignment {

@@ -1,6 +1,6 @@
 // The position in a replay. With a run without faults beside it, one run leads, and the other follows.
 
-import type { Replay } from '../../assignments/protocol.ts';
+import type { Replay } from '../../experiments/assignments/protocol.ts';
 import type { Detail } from '../../explain/sequence/selection.ts';
 import { type Alignment, align } from './alignment.ts';
 import { Recording } from './recording.ts';

@@ -1,6 +1,6 @@
 // Names the actors of a recorded run. Unlike in the live cluster, the student is the program's author, not the user.
 
-import { isReplica, nameReplicas } from '../../assignments/replica-names.ts';
+import { isReplica, nameReplicas } from '../../experiments/assignments/replica-names.ts';
 import type { Participant } from '../../explain/sequence/participants.ts';
 import type { Sequence } from '../../explain/sequence/sequence.ts';
 

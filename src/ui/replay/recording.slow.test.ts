@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createRunner } from '../../assignments/runner.ts';
+import { createRunner } from '../../experiments/assignments/runner.ts';
+import { createProgramExplorer } from '../../experiments/explore/simulation/create-explorer.ts';
+import { caseScenario } from '../../experiments/explore/testing/cases.ts';
 import { describeRow } from '../../explain/sequence/text.ts';
-import { createProgramExplorer } from '../../explore/simulation/create-explorer.ts';
-import { caseScenario } from '../../explore/testing/cases.ts';
 import { align } from './alignment.ts';
 import { Recording } from './recording.ts';
 import { yamlAround } from './recording-yaml.ts';

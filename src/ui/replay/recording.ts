@@ -1,17 +1,17 @@
 // A recorded run as the sequence diagram and the object graph need it: rows to step through, and the state at each.
 
-import { qualifiedKind } from '../../api/qualified-kind.ts';
-import type { Replay } from '../../assignments/protocol.ts';
-import { isReplica } from '../../assignments/replica-names.ts';
+import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import type { Replay } from '../../experiments/assignments/protocol.ts';
+import { isReplica } from '../../experiments/assignments/replica-names.ts';
 import { isRead, isServerEvent } from '../../explain/sequence/request.ts';
 import type { Row } from '../../explain/sequence/rows.ts';
 import { type Detail, wholeTrace } from '../../explain/sequence/selection.ts';
 import { buildSequence, type Sequence } from '../../explain/sequence/sequence.ts';
 import { TraceIndex } from '../../explain/sequence/trace-index.ts';
-import { type ObjectKey, objectKey } from '../../manifests/object.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { TraceLog } from '../../trace/log.ts';
+import { type ObjectKey, objectKey } from '../../tools/manifests/object.ts';
 import type { KubeObject } from '../state/kube.ts';
 import { type Activity, activityOf } from '../views/objects/activity.ts';
 import { idOf, type Objects } from '../views/objects/types.ts';

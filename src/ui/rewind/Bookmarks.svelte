@@ -1,6 +1,6 @@
 <!-- A list of the last hour's bookmarks, user actions, faults and warnings to rewind to. -->
 <script lang="ts">
-  import type { Mark } from '../../trace/history.ts';
+  import type { Mark } from '../../base/trace/history.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';

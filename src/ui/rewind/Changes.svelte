@@ -1,10 +1,10 @@
 <!-- The objects created, changed and deleted between the viewed time and another one. -->
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { splitKind } from '../../api/qualified-kind.ts';
-  import { messageOf } from '../../lib/errors.ts';
-  import { formatValue } from '../../lib/field-changes.ts';
-  import type { Mark } from '../../trace/history.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
+  import { formatValue } from '../../base/lib/field-changes.ts';
+  import { splitKind } from '../../base/lib/qualified-kind.ts';
+  import type { Mark } from '../../base/trace/history.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';

@@ -2,8 +2,8 @@
 <script lang="ts">
   import '../design/system-colors.css';
   import { untrack } from 'svelte';
-  import { dateBefore, elapsedSince } from '../../lib/async/date-steps.ts';
-  import type { Mark } from '../../trace/history.ts';
+  import { dateBefore, elapsedSince } from '../../base/lib/async/date-steps.ts';
+  import type { Mark } from '../../base/trace/history.ts';
   import { useFeatures } from '../state/features.ts';
   import { rewindOf } from './rewind.svelte.ts';
   import { clockTime } from './times.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startHarness } from '../../apiserver/testing/harness.ts';
+import { startHarness } from '../../kubernetes/apiserver/testing/harness.ts';
 import { compare } from './compare.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';

@@ -1,8 +1,8 @@
 // Compares all objects at two etcd revisions.
 
-import { resources } from '../../api/resources.ts';
-import { fetchAt, type PastMoment } from '../../client/rest/at-revision.ts';
-import { type FieldChange, fieldChanges } from '../../lib/field-changes.ts';
+import { type FieldChange, fieldChanges } from '../../base/lib/field-changes.ts';
+import { resources } from '../../kubernetes/api/resources.ts';
+import { fetchAt, type PastMoment } from '../../kubernetes/client/rest/at-revision.ts';
 import { type KubeObject, keyOf, type ObjectKey } from '../state/kube.ts';
 import { Expired } from '../state/live-list.svelte.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fieldChanges } from '../../lib/field-changes.ts';
+import { fieldChanges } from '../../base/lib/field-changes.ts';
 import { describeChanges } from './describe-changes.ts';
 
 const description = (kind: string, before: object, after: object) => describeChanges(kind, fieldChanges(before, after));

@@ -1,10 +1,10 @@
 // Describes an object's changes in sentences. Redundant and generated fields are omitted; unknown ones are
 // described by their path.
 
+import { type FieldChange, formatValue } from '../../base/lib/field-changes.ts';
+import { pluralize } from '../../base/lib/pluralize.ts';
 import { formatList } from '../../explain/explanation.ts';
 import { type Condition, describeCondition, isMinor } from '../../explain/fields/conditions.ts';
-import { type FieldChange, formatValue } from '../../lib/field-changes.ts';
-import { pluralize } from '../../lib/pluralize.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** Describes a change, given the groups that its rule's pattern captured. An empty text omits the change. */

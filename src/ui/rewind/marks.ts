@@ -1,10 +1,10 @@
 // The marks in the history: the user's own writes, and stored faults.
 
+import type { TraceEvent } from '../../base/trace/event.ts';
+import { verbOf } from '../../base/trace/fields.ts';
+import type { Mark } from '../../base/trace/history.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { describeUserAction } from '../../explain/narrate/names.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import { verbOf } from '../../trace/fields.ts';
-import type { Mark } from '../../trace/history.ts';
-import type { TraceLog } from '../../trace/log.ts';
 
 /** A fault's mark as releases up to 0.5 stored it, in today's words. */
 export function convertMark(mark: Mark): Mark {

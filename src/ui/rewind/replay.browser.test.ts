@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import type { Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../testing/real-cluster.ts';
 import { rewindOf } from './rewind.svelte.ts';
 

@@ -3,9 +3,9 @@
 //
 // Invariant: it shows only what the log and etcd hold, in order, and changes nothing.
 
+import { isYours } from '../../base/trace/event.ts';
 import { learnerSettings } from '../../cluster/storage/index.ts';
 import { type Scene, scenesOf } from '../../explain/narrate/scenes.ts';
-import { isYours } from '../../trace/event.ts';
 import type { Features } from '../state/features.ts';
 import { later } from '../state/page-time.ts';
 import type { ViewId } from '../state/view-ids.ts';

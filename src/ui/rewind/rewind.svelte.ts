@@ -4,18 +4,18 @@
 
 import { untrack } from 'svelte';
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-import { fetchAt } from '../../client/rest/at-revision.ts';
+import { dateBefore } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
+import { History, type Mark, type StoredHistory, span } from '../../base/trace/history.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
+import { processChangeOf } from '../../base/trace/process-change.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { readStored, writeStored } from '../../cluster/storage/index.ts';
-import { dateBefore } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { getOrInsert } from '../../lib/maps.ts';
-import { isYours, type TraceEvent } from '../../trace/event.ts';
-import { History, type Mark, type StoredHistory, span } from '../../trace/history.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
-import { processChangeOf } from '../../trace/process-change.ts';
+import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
 import { ActionError } from '../state/action-error.svelte.ts';
 import type { Past } from '../state/connection.svelte.ts';
 import type { Features } from '../state/features.ts';

@@ -1,8 +1,8 @@
 <!-- Writes and downloads a backup as soon as it opens. Needs no running cluster. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { formatSize } from '../../base/lib/encoding/bytes.ts';
   import { createBackup, otherSiteKeys } from '../../cluster/storage/operations.ts';
-  import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';

@@ -1,10 +1,10 @@
 <!-- In the Docker cluster's sandbox: says why the page is not attached to it and how to continue, or that a pause holds a write. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { messageOf } from '../../base/lib/errors.ts';
   import { dockerLink } from '../../cluster/browser/docker-link.ts';
   import { adminUser } from '../../cluster/config/plan.ts';
   import { currentSandbox } from '../../cluster/storage/index.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { leaveFor } from './sandboxes.svelte.ts';

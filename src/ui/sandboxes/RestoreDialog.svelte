@@ -1,6 +1,7 @@
 <!-- Shows what a backup holds and, after confirmation, adds it to this browser. Needs no running cluster. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
+  import { formatSize } from '../../base/lib/encoding/bytes.ts';
   import { ownIdPrefix } from '../../cluster/browser/site.ts';
   import { isLessonSandbox } from '../../cluster/sandbox/kinds.ts';
   import { currentSandbox, removeStored } from '../../cluster/storage/index.ts';
@@ -16,7 +17,6 @@
   } from '../../cluster/storage/operations.ts';
   import { formatList } from '../../explain/explanation.ts';
   import { loadCourse } from '../../lessons/courses/load.ts';
-  import { formatSize } from '../../lib/encoding/bytes.ts';
   import { counted } from '../common/counted.ts';
   import Dialog from '../common/Dialog.svelte';
   import { useFeatures } from '../state/features.ts';

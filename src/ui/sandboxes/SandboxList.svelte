@@ -1,12 +1,10 @@
 <!-- Sandboxes with their sizes and actions. Needs no running cluster. -->
 <script lang="ts">
+  import { estimateStorage } from '../../base/env/storage-estimate.ts';
+  import { formatSize } from '../../base/lib/encoding/bytes.ts';
   import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
   import { adoptAsOwn, currentSandbox, renameSandbox, switchSandbox } from '../../cluster/storage/index.ts';
   import { deleteSandbox, duplicateSandbox, exportSandbox } from '../../cluster/storage/operations.ts';
-
-  import { estimateStorage } from '../../env/storage-estimate.ts';
-
-  import { formatSize } from '../../lib/encoding/bytes.ts';
   import { download } from '../common/download.ts';
   import { useFeatures } from '../state/features.ts';
   import { pageNow } from '../state/page-time.ts';

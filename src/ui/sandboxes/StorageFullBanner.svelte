@@ -3,10 +3,10 @@
   writes. One full storage gets one banner. Saving is retried meanwhile, and etcd recovers by itself.
 -->
 <script lang="ts">
+  import { hasErrorName } from '../../base/env/indexeddb-connection.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import type { ProcessStatus } from '../../cluster/cluster.ts';
   import { unsaved } from '../../cluster/storage/index.ts';
-  import { hasErrorName } from '../../env/indexeddb-connection.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import Banner from '../common/Banner.svelte';
   import { useFeatures } from '../state/features.ts';
   import { repeat } from '../state/page-time.ts';

@@ -1,6 +1,6 @@
 // Titles, file names, times and errors as the sandbox dialogs show them.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 
 export const maxTitleLength = 60;
 

@@ -1,7 +1,7 @@
 // The state of a dialog's storage operation. One runs at a time.
 
+import { Serial } from '../../base/lib/async/serial.ts';
 import type { TransferOptions } from '../../cluster/cluster.ts';
-import { Serial } from '../../lib/async/serial.ts';
 
 /** A cancelled transfer holds its locks until its current step ends, so the next one waits. */
 const transfers = new Serial();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { checksum } from '../../base/lib/encoding/checksum.ts';
 import { notStarted } from '../../cluster/learner/progress.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
-import { checksum } from '../../lib/encoding/checksum.ts';
 import type { Features } from '../state/features.ts';
 
 beforeEach(() => {

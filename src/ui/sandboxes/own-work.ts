@@ -1,6 +1,7 @@
 // Requests persistent storage once the learner has any work of their own. It looks at what is stored, so that no
 // feature has to report its writes, and work from earlier visits and other tabs counts too.
 
+import { checksum } from '../../base/lib/encoding/checksum.ts';
 import {
   examResults,
   hasPrograms,
@@ -13,7 +14,6 @@ import {
   requestPersistence,
   storedKeys,
 } from '../../cluster/storage/index.ts';
-import { checksum } from '../../lib/encoding/checksum.ts';
 import type { Features } from '../state/features.ts';
 import { samples } from '../state/files/samples.ts';
 import { starterFilesKey } from '../state/files/starter-files.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { FileTree } from '../../base/files/file-tree.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
-import { FileTree } from '../../files/file-tree.ts';
 import { EditorFiles } from '../state/files/files.svelte.ts';
 import { leaveFor } from './sandboxes.svelte.ts';
 

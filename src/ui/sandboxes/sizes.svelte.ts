@@ -1,10 +1,10 @@
 // The sizes of sandboxes as reactive state. Each is measured once.
 
 import { SvelteMap } from 'svelte/reactivity';
+import { Serial } from '../../base/lib/async/serial.ts';
+import { formatSize } from '../../base/lib/encoding/bytes.ts';
 import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { sizeOfSandbox } from '../../cluster/storage/operations.ts';
-import { Serial } from '../../lib/async/serial.ts';
-import { formatSize } from '../../lib/encoding/bytes.ts';
 
 export class SandboxSizes {
   /** Bytes by ID. Undefined if the sandbox could not be measured. */

@@ -1,6 +1,6 @@
 <!-- Downloads the cluster's objects as one manifest, and says how to apply it elsewhere. -->
 <script lang="ts">
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import { useFeatures } from '../state/features.ts';
   import { exportManifests } from './export-manifests.ts';
 

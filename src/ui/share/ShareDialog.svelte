@@ -7,12 +7,12 @@
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
   import { SvelteMap } from 'svelte/reactivity';
+  import { Serial } from '../../base/lib/async/serial.ts';
+  import { formatSize } from '../../base/lib/encoding/bytes.ts';
   import { packSandbox } from '../../cluster/sandbox/sandbox-file.ts';
   import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
   import { currentSandbox, sandboxUrl } from '../../cluster/storage/index.ts';
   import { packSharedCopy } from '../../cluster/storage/operations.ts';
-  import { Serial } from '../../lib/async/serial.ts';
-  import { formatSize } from '../../lib/encoding/bytes.ts';
   import Dialog from '../common/Dialog.svelte';
   import { download } from '../common/download.ts';
   import { fileNameOf, sentenceOf } from '../sandboxes/format.ts';

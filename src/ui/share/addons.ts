@@ -3,14 +3,14 @@
 import { addonClient, waitForAddons } from '../../addons/manager/operations.ts';
 import { readState } from '../../addons/manager/state.ts';
 import { listedAddons, withDependencies } from '../../addons/registry.ts';
-import { addonSpecOf } from '../../api/addon-state.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { ClusterConfig } from '../../cluster/config/config.ts';
-import { sleep } from '../../env/clock.ts';
-import { loadModule } from '../../env/load-module.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { addonSpecOf } from '../../kubernetes/api/addon-state.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 
 const pollIntervalMs = 500;

@@ -1,6 +1,10 @@
 // Describes what opening a sandbox will do, without running any of it.
 
-import { exceededLimit, parseAllDocuments } from '../../api/serializer/yaml-parser.ts';
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import { nameOf as editorNameOf } from '../../base/files/path.ts';
+import { formatMegabytes, formatSize } from '../../base/lib/encoding/bytes.ts';
+import { isObject } from '../../base/lib/is-object.ts';
+import { describeRouterFaults } from '../../base/trace/router-faults.ts';
 import { lessonStatesIn } from '../../cluster/learner/lesson-state.ts';
 import { sittingIn } from '../../cluster/learner/sitting.ts';
 import { sizeOfDisks } from '../../cluster/sandbox/disk-index.ts';
@@ -8,13 +12,9 @@ import { type SandboxContent, sizeOfData } from '../../cluster/sandbox/sandbox-f
 import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
 import type { DataIndex, FaultState, SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { learnerDataOf } from '../../cluster/storage/operations.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
 import { formatDuration, formatList } from '../../explain/explanation.ts';
-import { nameOf as editorNameOf } from '../../files/path.ts';
+import { exceededLimit, parseAllDocuments } from '../../kubernetes/api/serializer/yaml-parser.ts';
 import { isPractice, paperTitle, parsePaperId } from '../../lessons/exams/paper-id.ts';
-import { formatMegabytes, formatSize } from '../../lib/encoding/bytes.ts';
-import { isObject } from '../../lib/is-object.ts';
-import { describeRouterFaults } from '../../trace/router-faults.ts';
 import { counted } from '../common/counted.ts';
 
 type Loose = Readonly<Record<string, unknown>>;

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { addonClient, enableAddons } from '../../addons/manager/operations.ts';
-import type { PersistentVolume, Pod } from '../../api/generated/types.ts';
+import type { PersistentVolume, Pod } from '../../kubernetes/api/generated/types.ts';
 import type { Copy } from './copy.ts';
 import { open, summarize } from './testing/sharer.ts';
 

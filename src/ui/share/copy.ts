@@ -4,10 +4,10 @@
 
 import { withEntries } from '../../cluster/sandbox/sandbox-files.ts';
 import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
-import type { LoadedImage } from '../../image-store/blob-cache.ts';
-import { changeCause } from '../../kubectl/cli/record.ts';
-import { idOf } from '../../kubectl/export/changes.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import type { LoadedImage } from '../../nodes/image-store/blob-cache.ts';
+import { changeCause } from '../../tools/kubectl/cli/record.ts';
+import { idOf } from '../../tools/kubectl/export/changes.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import type { OfferedFile } from './files.ts';
 import { holdsOnly, isReleaseSecret, isSecret, type LatestReleases } from './helm-releases.ts';
 import { type Item, itemId, itemsOf } from './items.ts';

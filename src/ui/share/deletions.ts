@@ -3,12 +3,12 @@
 import { addonClient } from '../../addons/manager/operations.ts';
 import { readState } from '../../addons/manager/state.ts';
 import { listedAddons } from '../../addons/registry.ts';
-import { addonSpecOf, addonStatusOf } from '../../api/addon-state.ts';
-import { findKind } from '../../api/resources.ts';
-import { idOf, type State } from '../../kubectl/export/changes.ts';
-import { excludedResources } from '../../kubectl/export/objects.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import { addonSpecOf, addonStatusOf } from '../../kubernetes/api/addon-state.ts';
+import { findKind } from '../../kubernetes/api/resources.ts';
+import { idOf, type State } from '../../tools/kubectl/export/changes.ts';
+import { excludedResources } from '../../tools/kubectl/export/objects.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 
 /**
  * Drops the objects that are about to disappear. Those that a finalizer holds are `held`: the other cluster creates and

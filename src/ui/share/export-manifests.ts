@@ -1,6 +1,6 @@
 // Downloads the cluster's objects as a manifest for another cluster.
 
-import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
+import type { ExportedManifests } from '../../tools/kubectl/export/manifests.ts';
 import { download } from '../common/download.ts';
 import type { Features } from '../state/features.ts';
 

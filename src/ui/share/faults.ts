@@ -1,7 +1,7 @@
 // Reads injected faults from the history, as far as the other cluster can have them.
 
+import { deepEqual } from '../../base/lib/deep-equal.ts';
 import type { FaultState } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
 import { describeFaults } from './contents.ts';
 import type { HistorySource } from './steps.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { dirname, lessonStash, nameOf, pathOf } from '../../base/files/path.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { packSandbox, unpackSandbox } from '../../cluster/sandbox/sandbox-file.ts';
 import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { dirname, lessonStash, nameOf, pathOf } from '../../files/path.ts';
 import { assembleCopy } from './copy.ts';
 import { offeredFiles } from './files.ts';
 

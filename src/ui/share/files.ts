@@ -1,10 +1,10 @@
 // The files that a copy for others can hold, and which of them it holds unless the user chooses otherwise.
 
-import { exportEntries, type FileEntry } from '../../files/archive.ts';
-import type { FileTree } from '../../files/file-tree.ts';
-import { absolute, dirname, home, isWithin, lessonStash, nameOf, standardDirectories } from '../../files/path.ts';
-import { attempt } from '../../lib/errors.ts';
-import { getOrInsert } from '../../lib/maps.ts';
+import { exportEntries, type FileEntry } from '../../base/files/archive.ts';
+import type { FileTree } from '../../base/files/file-tree.ts';
+import { absolute, dirname, home, isWithin, lessonStash, nameOf, standardDirectories } from '../../base/files/path.ts';
+import { attempt } from '../../base/lib/errors.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 
 /** A file, a symbolic link, an empty folder, or a dot folder with all its entries. */
 export interface OfferedFile {

@@ -1,9 +1,9 @@
 // Helm stores each revision of a release in a Secret, with the manifests and the Secret values of that time.
 
-import { idOf } from '../../kubectl/export/changes.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { base64OfBytes } from '../../lib/encoding/base64.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { base64OfBytes } from '../../base/lib/encoding/base64.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import { idOf } from '../../tools/kubectl/export/changes.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { objectsIn } from './contents.ts';
 
 /** The objects that the latest revision of each installed release holds, by the ID of its Secret. */
@@ -21,7 +21,7 @@ const isDotfile = ({ name }: { name: string }) => name !== '.helmignore' && /(^|
 
 /** Undefined if the release's copy of its chart has a dotfile. */
 async function objectsInRelease(secret: KubeObject): Promise<KubeObject[] | undefined> {
-  const { decodeRelease } = await import('../../helm/release/storage.ts');
+  const { decodeRelease } = await import('../../tools/helm/release/storage.ts');
   const { manifest, hooks, chart } = await decodeRelease({ pause: async () => {} }, secret);
   if (chart.files?.some(isDotfile)) return undefined;
   // Other hooks are expected to be gone.

@@ -1,11 +1,11 @@
 // Lists what a copy holds, by reading its recipe as the recipient will, and what it could hold too.
 
+import { deepEqual } from '../../base/lib/deep-equal.ts';
 import { entriesOf } from '../../cluster/sandbox/sandbox-files.ts';
 import type { SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { familiarName } from '../../dockerd/api.ts';
-import { idOf } from '../../kubectl/export/changes.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { familiarName } from '../../nodes/dockerd/api.ts';
+import { idOf } from '../../tools/kubectl/export/changes.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { counted } from '../common/counted.ts';
 import { objectsIn } from './contents.ts';
 import type { Copy, Material } from './copy.ts';

@@ -1,6 +1,6 @@
 // Encodes a sandbox file in a URL fragment, which browsers never send to a server.
 
-import { base64UrlOfBytes, bytesOfBase64Url } from '../../lib/encoding/base64.ts';
+import { base64UrlOfBytes, bytesOfBase64Url } from '../../base/lib/encoding/base64.ts';
 
 /** In characters. Browsers accept far more, but messaging apps do not. */
 export const longestLink = 30_000;

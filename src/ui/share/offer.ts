@@ -1,5 +1,6 @@
 // Reads a link, file or fork for the dialog that confirms it. Nothing is stored or run.
 
+import { hexOf } from '../../base/lib/encoding/bytes.ts';
 import { lessonStatesIn } from '../../cluster/learner/lesson-state.ts';
 import { sittingIn } from '../../cluster/learner/sitting.ts';
 import { dockerClusterOf } from '../../cluster/sandbox/kinds.ts';
@@ -7,7 +8,6 @@ import { type SandboxContent, unpackSandbox } from '../../cluster/sandbox/sandbo
 import { DamagedSandboxError, type SandboxRecipe } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { currentSandbox } from '../../cluster/storage/index.ts';
 import { type LearnerData, learnerDataOf } from '../../cluster/storage/operations.ts';
-import { hexOf } from '../../lib/encoding/bytes.ts';
 import { titleFrom } from '../sandboxes/format.ts';
 import { contentsOf, mainObjectOf, manifestsOf, type Origin, omissionsOf } from './contents.ts';
 

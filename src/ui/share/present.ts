@@ -3,12 +3,12 @@
 // Invariant: the content of every object comes from the present. The history decides only which of them existed when
 // an active fault began, and how many replicas they had then.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { fetchAt } from '../../client/rest/at-revision.ts';
-import { idOf, type State, StateDiffer } from '../../kubectl/export/changes.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
+import { idOf, type State, StateDiffer } from '../../tools/kubectl/export/changes.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { addonHistory } from './addons.ts';
 import { deletedAddonObjects, withoutTerminating } from './deletions.ts';
 import { activeFaultChanges } from './faults.ts';

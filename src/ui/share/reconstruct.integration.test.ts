@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { addonClient, enableAddons } from '../../addons/manager/operations.ts';
-import type { Node, Pod } from '../../api/generated/types.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
 import { open, summarize } from './testing/sharer.ts';
 
 test('a stuck rollout is reproduced, and can be undone', async () => {

@@ -3,13 +3,13 @@
 // Invariant: replaying the steps on an empty cluster yields the final objects and faults, even if the history is
 // incomplete.
 
-import type { Pod } from '../../api/generated/types.ts';
-import { fetchAt } from '../../client/rest/at-revision.ts';
+import { elapsedSince } from '../../base/lib/async/date-steps.ts';
+import type { Mark } from '../../base/trace/history.ts';
 import { type FaultState, maxActions } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { StateDiffer } from '../../kubectl/export/changes.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { elapsedSince } from '../../lib/async/date-steps.ts';
-import type { Mark } from '../../trace/history.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
+import { fetchAt } from '../../kubernetes/client/rest/at-revision.ts';
+import { StateDiffer } from '../../tools/kubectl/export/changes.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import { epsilonMs, faultChanges } from './faults.ts';
 import { presentSteps } from './present.ts';
 import { readyPods } from './run-recipe.ts';

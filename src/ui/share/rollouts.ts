@@ -1,12 +1,12 @@
 // Finds the earlier pod templates that an unfinished rollout still runs. They come from live ReplicaSets and
 // ControllerRevisions, so a template that no pod needs any more is never among them.
 
-import type { ControllerRevision } from '../../api/generated/types.ts';
-import { idOf, type State } from '../../kubectl/export/changes.ts';
-import { withoutServerFields } from '../../kubectl/export/objects.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { deepEqual } from '../../lib/deep-equal.ts';
+import { deepEqual } from '../../base/lib/deep-equal.ts';
+import type { ControllerRevision } from '../../kubernetes/api/generated/types.ts';
+import { idOf, type State } from '../../tools/kubectl/export/changes.ts';
+import { withoutServerFields } from '../../tools/kubectl/export/objects.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 
 export interface Rollout {
   workload: KubeObject;

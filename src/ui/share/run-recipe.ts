@@ -5,18 +5,18 @@
 
 import { withDependencies } from '../../addons/registry.ts';
 import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-import { restoreHeader } from '../../api/endpoints/restore.ts';
-import type { Node, Pod } from '../../api/generated/types.ts';
-import { isReady } from '../../api/helpers/readiness.ts';
+import { loadModule } from '../../base/env/load-module.ts';
+import { monotonic } from '../../base/lib/async/date-steps.ts';
+import { attempt, messageOf } from '../../base/lib/errors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import type { Action, FaultState, RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { loadModule } from '../../env/load-module.ts';
-import { collect } from '../../kubectl/collect.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
-import { monotonic } from '../../lib/async/date-steps.ts';
-import { attempt, messageOf } from '../../lib/errors.ts';
+import { restoreHeader } from '../../kubernetes/api/endpoints/restore.ts';
+import type { Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../kubernetes/api/helpers/readiness.ts';
+import { collect } from '../../tools/kubectl/collect.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { addonLinkSteps } from '../addons/registry.ts';
 import type { KubectlModule } from '../state/kubectl.ts';
 import { describeFaults } from './contents.ts';
@@ -160,7 +160,7 @@ async function recordBaseline(context: RecipeContext, manifests: string): Promis
   const existing: KubeObject[] = found ? (found.items ?? [found]) : [];
   const unapplied = existing.filter(({ metadata }) => !metadata.annotations?.[lastApplied]);
   if (unapplied.length === 0) return;
-  const { baselineOf } = await loadModule(() => import('../../kubectl/export/changes.ts'));
+  const { baselineOf } = await loadModule(() => import('../../tools/kubectl/export/changes.ts'));
   await kubectl(context, ['apply'], baselineOf(unapplied));
 }
 

@@ -1,11 +1,11 @@
 // State for opening sandboxes, including the setup that continues after the page reloads.
 
+import { messageOf } from '../../base/lib/errors.ts';
+import { getOrInsert } from '../../base/lib/maps.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isBackup } from '../../cluster/sandbox/backup-magic.ts';
 import type { RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
 import { readStored, removeStored, writeStored } from '../../cluster/storage/index.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { getOrInsert } from '../../lib/maps.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';
 import type { Origin } from './contents.ts';

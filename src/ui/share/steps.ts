@@ -1,11 +1,11 @@
 // The steps that recreate a cluster, while they are still objects that can be listed and left out.
 
+import type { Instant } from '../../base/lib/async/date-steps.ts';
+import type { History } from '../../base/trace/history.ts';
 import type { Action, RecipeSteps } from '../../cluster/sandbox/sandbox-recipe.ts';
-import { type Changes, stateOf } from '../../kubectl/export/changes.ts';
-import { textOf } from '../../kubectl/export/objects.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { Instant } from '../../lib/async/date-steps.ts';
-import type { History } from '../../trace/history.ts';
+import { type Changes, stateOf } from '../../tools/kubectl/export/changes.ts';
+import { textOf } from '../../tools/kubectl/export/objects.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 
 export type Step = Omit<Action, 'apply' | 'remove'> & Changes;
 

@@ -1,7 +1,7 @@
 // Objects that earlier releases stored, and that validation refuses now.
 
 import { expect, test } from 'vitest';
-import { restoreHeader } from '../../api/endpoints/restore.ts';
+import { restoreHeader } from '../../kubernetes/api/endpoints/restore.ts';
 import { open } from './testing/sharer.ts';
 
 const mixedSelector = `{cel: {expression: "device.driver in [dyn(1), 'gpu.example.com']"}}`;

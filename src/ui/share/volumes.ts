@@ -1,12 +1,16 @@
 // The volumes that a shared file can hold, and the objects that bind their claims to them in the other cluster.
 
-import type { PersistentVolume } from '../../api/generated/types.ts';
-import { diskNameOf, isBuiltInDriver, localPathProvisioner } from '../../client/component-helpers/disk-driver.ts';
-import { volumeAnnotations } from '../../client/index.ts';
 import type { StoredData } from '../../cluster/storage/operations.ts';
-import { idOf, type State } from '../../kubectl/export/changes.ts';
-import { inCreationOrder, withoutServerFields } from '../../kubectl/export/objects.ts';
-import type { KubeObject } from '../../kubectl/object.ts';
+import type { PersistentVolume } from '../../kubernetes/api/generated/types.ts';
+import {
+  diskNameOf,
+  isBuiltInDriver,
+  localPathProvisioner,
+} from '../../kubernetes/client/component-helpers/disk-driver.ts';
+import { volumeAnnotations } from '../../kubernetes/client/index.ts';
+import { idOf, type State } from '../../tools/kubectl/export/changes.ts';
+import { inCreationOrder, withoutServerFields } from '../../tools/kubectl/export/objects.ts';
+import type { KubeObject } from '../../tools/kubectl/object.ts';
 import { emptyStep, type Step } from './steps.ts';
 
 export interface OfferedVolume {

@@ -1,7 +1,7 @@
 // The cluster's clock as the page shows it. Ticker decides when it is read.
 
+import type { Instant } from '../../base/lib/async/date-steps.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Instant } from '../../lib/async/date-steps.ts';
 import type { Connection } from './connection.svelte.ts';
 import { later } from './page-time.ts';
 

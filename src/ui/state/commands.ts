@@ -3,10 +3,10 @@
 import { createSubscriber } from 'svelte/reactivity';
 import type { Cluster, KubectlResult } from '../../cluster/cluster.ts';
 import { currentSandbox, mayRunDotfiles, readStored, writeStored } from '../../cluster/storage/index.ts';
-import { collect } from '../../kubectl/collect.ts';
-import type { KubectlIo, LocalPort } from '../../kubectl/io.ts';
-import { contextOf, createKubeconfig, type KubeconfigStore } from '../../kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../shell/command.ts';
+import { collect } from '../../tools/kubectl/collect.ts';
+import type { KubectlIo, LocalPort } from '../../tools/kubectl/io.ts';
+import { contextOf, createKubeconfig, type KubeconfigStore } from '../../tools/kubectl/kubeconfig.ts';
 import { examMode } from './exam-mode.svelte.ts';
 import type { Features } from './features.ts';
 import { isFigure } from './figure-mode.ts';

@@ -1,11 +1,11 @@
 // The cluster that the page shows, and the state of its processes, live or rewound.
 
+import type { TraceEvent } from '../../base/trace/event.ts';
 import { awaitsInit } from '../../cluster/availability.ts';
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../cluster/config/config.ts';
 import { dockerClusterOf } from '../../cluster/sandbox/kinds.ts';
 import { currentSandbox } from '../../cluster/storage/index.ts';
-import type { TraceEvent } from '../../trace/event.ts';
 import type { EtcdView } from './etcd-view.ts';
 
 /** The cluster's state at a rewound time. */

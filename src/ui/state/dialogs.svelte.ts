@@ -1,6 +1,6 @@
 // Which of the dialogs that several features can open are shown.
 
-import type { RecordedExploration } from '../../explore/record-runs.ts';
+import type { RecordedExploration } from '../../experiments/explore/record-runs.ts';
 
 export class Dialogs {
   sandboxOpen = $state(false);

@@ -1,7 +1,7 @@
 // Parses an etcd member's status (Cluster.inspect) for the cluster view. Unreported fields are omitted.
 
+import type { Json } from '../../base/env/env.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Json } from '../../env/env.ts';
 
 export interface EtcdView {
   role?: 'leader' | 'follower' | 'candidate' | 'learner' | undefined;

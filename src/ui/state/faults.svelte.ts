@@ -2,12 +2,12 @@
 //
 // All state is read from the cluster, so it also reflects faults changed by lessons or scripts.
 
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Cut } from '../../cluster/cluster.ts';
 import { nodesInRack } from '../../cluster/config/config.ts';
 import { awayIn } from '../../cluster/cuts.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import { messageOf } from '../../lib/errors.ts';
-import type { RouterFaults } from '../../network/underlay.ts';
+import type { RouterFaults } from '../../nodes/network/underlay.ts';
 import type { Connection } from './connection.svelte.ts';
 
 export class FaultControls {

@@ -1,8 +1,8 @@
 // Fetches internet URLs for `kubectl apply -f` and `curl`: directly if CORS allows it, otherwise through the local
 // server's proxy (GET ./fetch?url=...).
 
-import { DownloadError } from '../../lib/http/download-error.ts';
-import { admit, type EgressPolicy, type OnApprovalWait } from '../../lib/http/restricted-egress.ts';
+import { DownloadError } from '../../base/lib/http/download-error.ts';
+import { admit, type EgressPolicy, type OnApprovalWait } from '../../base/lib/http/restricted-egress.ts';
 
 /** If both fail, rejects with instructions for downloading the file manually. */
 export async function fetchExternal(url: string, init: RequestInit = {}, proxyOptions = ''): Promise<Response> {

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Sandbox } from '../../cluster/sandbox/kinds.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
-import { RegistryClient } from '../../image-store/registry-client.ts';
+import { RegistryClient } from '../../nodes/image-store/registry-client.ts';
 import type { Requester } from './internet.ts';
 
 let storage: typeof import('../../cluster/storage/index.ts') | undefined;

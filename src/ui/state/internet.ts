@@ -1,10 +1,10 @@
 // How commands reach the internet. In a sandbox of other people's content, a host needs the reader's approval unless the
 // reader has typed it.
 
+import type { OnApprovalWait } from '../../base/lib/http/restricted-egress.ts';
 import { hostApprovals } from '../../cluster/browser/host-approvals.ts';
 import { currentSandbox, needsHostApproval } from '../../cluster/storage/index.ts';
-import { type OutboundFetch, outboundFetchVia } from '../../image-store/outbound-fetch.ts';
-import type { OnApprovalWait } from '../../lib/http/restricted-egress.ts';
+import { type OutboundFetch, outboundFetchVia } from '../../nodes/image-store/outbound-fetch.ts';
 import { fetchAdmitted, fetchExternal } from './fetch-external.ts';
 
 /** The command line that a request is for, if it runs in a terminal. */

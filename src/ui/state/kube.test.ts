@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ContainerState, Pod } from '../../api/generated/types.ts';
-import { summarizePod } from '../../api/tables/pods.ts';
+import type { ContainerState, Pod } from '../../kubernetes/api/generated/types.ts';
+import { summarizePod } from '../../kubernetes/api/tables/pods.ts';
 import { ageOf, viewPod } from './kube.ts';
 
 const status = (name: string, state: ContainerState, started = false) => ({

@@ -1,10 +1,10 @@
 // API paths by kind, and pod and node status as kubectl prints it.
 
-import type { ContainerStatus, Node, Pod } from '../../api/generated/types.ts';
-import { humanDuration } from '../../api/human-duration.ts';
-import { apiPath, pathSegment } from '../../api/paths.ts';
-import { isStartingSlowly } from '../../api/slow-start.ts';
-import type { KubeObject, ObjectKey } from '../../manifests/object.ts';
+import type { ContainerStatus, Node, Pod } from '../../kubernetes/api/generated/types.ts';
+import { humanDuration } from '../../kubernetes/api/human-duration.ts';
+import { apiPath, pathSegment } from '../../kubernetes/api/paths.ts';
+import { isStartingSlowly } from '../../kubernetes/api/slow-start.ts';
+import type { KubeObject, ObjectKey } from '../../tools/manifests/object.ts';
 
 export type { KubeObject, ObjectKey };
 

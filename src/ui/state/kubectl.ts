@@ -1,14 +1,14 @@
-// kubectl as the page runs it: one program (src/kubectl), loaded when first needed, with the editor's files and the
+// kubectl as the page runs it: one program (src/tools/kubectl), loaded when first needed, with the editor's files and the
 // cluster's clock.
 
-import type { Clock } from '../../env/clock.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import type { ExportedManifests } from '../../kubectl/export/manifests.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import type { TimeSync } from '../../lib/async/date-steps.ts';
+import type { Clock } from '../../base/env/clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import type { TimeSync } from '../../base/lib/async/date-steps.ts';
 import type { CommandHistory } from '../../shell/builtins/history.ts';
 import type { ShellIo } from '../../shell/command.ts';
 import type { Shell } from '../../shell/shell.ts';
+import type { ExportedManifests } from '../../tools/kubectl/export/manifests.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 
 /** What src/shell/index.ts offers. */
 export interface KubectlModule {

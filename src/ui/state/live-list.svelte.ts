@@ -3,9 +3,9 @@
 // Invariants: `now` is replaced in batched updates, never mutated; a 410 or a failed watch causes a relist; retries use
 // wall-clock time, because the cluster may be paused.
 
-import { dilatedClock } from '../../env/dilation/clock.ts';
-import { linesOf } from '../../lib/async/lines.ts';
-import { messageOf } from '../../lib/errors.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { linesOf } from '../../base/lib/async/lines.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import { type KubeObject, keyOf } from './kube.ts';
 import { batchUpdate, pause } from './page-time.ts';
 

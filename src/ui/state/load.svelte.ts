@@ -3,7 +3,7 @@
 // Invariants: one Service at a time; at most `maxInFlight` requests in flight; none are sent while paused; stopping the
 // load or deleting the Service aborts them.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Features } from './features.ts';
 import { pageNow, repeat } from './page-time.ts';
 

@@ -1,8 +1,8 @@
 // Reads logs and pod inspections for diagnoses. The page repeats its diagnoses every few seconds, and each read wakes
 // an emulated machine, so results are cached.
 
-import { sleep } from '../../env/clock.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
+import { sleep } from '../../base/env/clock.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
 import type { KubeObject } from '../../explain/cluster-reader.ts';
 
 /** A frozen or partitioned node never responds. */

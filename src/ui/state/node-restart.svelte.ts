@@ -2,11 +2,11 @@
 //
 // Invariant: it begins when this tab starts to run a cluster, and ends once. Later restarts are not part of it.
 
-import type { ContainerStatus, Pod } from '../../api/generated/types.ts';
-import { isStartingSlowly } from '../../api/slow-start.ts';
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
 import { canServe } from '../../cluster/availability.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
+import type { ContainerStatus, Pod } from '../../kubernetes/api/generated/types.ts';
+import { isStartingSlowly } from '../../kubernetes/api/slow-start.ts';
 import { type KubeObject, viewNode } from './kube.ts';
 import type { ObjectLists } from './object-lists.ts';
 

@@ -1,5 +1,7 @@
 // The lists of API objects that the page watches.
 
+import { awaitsInit } from '../../cluster/availability.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type {
   CoreV1Event,
   Deployment,
@@ -10,9 +12,7 @@ import type {
   Pod,
   ReplicaSet,
   Service,
-} from '../../api/generated/types.ts';
-import { awaitsInit } from '../../cluster/availability.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
+} from '../../kubernetes/api/generated/types.ts';
 import { type Connection, lacksLink } from './connection.svelte.ts';
 import type { KubeObject } from './kube.ts';
 import { LiveList } from './live-list.svelte.ts';

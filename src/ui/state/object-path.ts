@@ -1,6 +1,6 @@
 // The API path of a selected object. That of a custom resource comes from discovery.
 
-import { collectionPath, isValidPathSegmentName, pathSegment } from '../../api/paths.ts';
+import { collectionPath, isValidPathSegmentName, pathSegment } from '../../kubernetes/api/paths.ts';
 import type { Connection } from './connection.svelte.ts';
 import { kinds, type ObjectKey, pathOf } from './kube.ts';
 
@@ -14,11 +14,11 @@ export async function objectPath(connection: Connection, key: ObjectKey): Promis
   // The kind of a custom resource includes its API group.
   const isBuiltIn = !key.kind.includes('.');
   if (isBuiltIn) {
-    const { resources } = await import('../../api/resources.ts');
+    const { resources } = await import('../../kubernetes/api/resources.ts');
     const resource = resources.find(({ kind }) => kind === key.kind);
     return resource && `${collectionPath(resource, key.namespace)}/${pathSegment(key.name)}`;
   }
-  const { customKindPath } = await import('../../client/discovery/custom-kinds.ts');
+  const { customKindPath } = await import('../../kubernetes/client/discovery/custom-kinds.ts');
   const get = (path: string) => connection.read(path).then((response) => (response.ok ? response.json() : undefined));
   const collection = await customKindPath(get, key.kind, key.namespace);
   return collection && `${collection}/${pathSegment(key.name)}`;

@@ -1,7 +1,7 @@
 // Runs diagnoses against the page's watched lists, falling back to the API.
 
+import { dilatedClock } from '../../base/env/dilation/clock.ts';
 import { faultStateOf } from '../../cluster/fault-state.ts';
-import { dilatedClock } from '../../env/dilation/clock.ts';
 import { createClusterReader } from '../../explain/create-reader.ts';
 import {
   type ClusterReader,

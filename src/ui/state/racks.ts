@@ -1,8 +1,8 @@
 // The racks and the router as the cluster view shows them, at the displayed time.
 
+import { describeRouterFaults } from '../../base/trace/router-faults.ts';
 import { allNodes, type RackConfig, type WorkerNode } from '../../cluster/config/config.ts';
-import { gatewayOf } from '../../network/subnet.ts';
-import { describeRouterFaults } from '../../trace/router-faults.ts';
+import { gatewayOf } from '../../nodes/network/subnet.ts';
 import type { Features } from './features.ts';
 
 export type RackDependencies = Pick<Features, 'connection' | 'diagnostics' | 'faults'>;

@@ -4,10 +4,10 @@
 // and startup traffic only highlight their link until the next pulse. On an idle cluster, animating them cost half a
 // core, and a frame per change 3% of one. While the page is throttled, all traffic is drawn that way.
 
-import type { TraceEvent } from '../../trace/event.ts';
-import type { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf } from '../../trace/intents.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import type { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf } from '../../base/trace/intents.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { batchUpdate, countTraceEvents, isThrottled, later } from './page-time.ts';
 
 export interface Signal {
@@ -51,7 +51,7 @@ export class Traffic {
     store: () => { leader: string | undefined; members: readonly string[] },
     hasStarted: () => boolean,
   ): () => void {
-    void import('../../trace/intent-text.ts').then((words) => {
+    void import('../../base/trace/intent-text.ts').then((words) => {
       this.#describe = words.describeIntents;
     });
     return log.subscribe((events) => {

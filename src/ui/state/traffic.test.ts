@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { RaftMessageType } from '../../env/trace-payloads/payloads.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import type { TraceLog } from '../../trace/log.ts';
+import type { RaftMessageType } from '../../base/env/trace-payloads/payloads.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { Traffic } from './traffic.svelte.ts';
 
 test.each<[RaftMessageType, string[]]>([

@@ -1,7 +1,7 @@
 <!-- One terminal: xterm, loaded when first shown, with a session in it. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import type { Transcript } from './buffer-text.ts';
   import type { Screen } from './command.ts';
   import type { Session } from './sessions.ts';

@@ -1,7 +1,7 @@
 <!-- Terminal tabs: the kubectl prompt, shells in containers, shells on nodes. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { shellQuote } from '../../lib/shell-quote.ts';
+  import { shellQuote } from '../../base/lib/shell-quote.ts';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
   import TabScope from '../common/TabScope.svelte';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { KubectlIo } from '../../kubectl/io.ts';
 import type { ShellIo } from '../../shell/command.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import { Command } from './command.ts';
 
 function start(program: (io: KubectlIo) => Promise<number>) {

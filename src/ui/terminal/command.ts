@@ -3,8 +3,8 @@
 // Invariant: what was typed and never read by the command stays with the terminal (`unread`), as it stays in a tty's
 // buffer; Ctrl-C empties that buffer.
 
-import type { KubectlTty } from '../../kubectl/io.ts';
 import type { ShellIo } from '../../shell/command.ts';
+import type { KubectlTty } from '../../tools/kubectl/io.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import { ConnectionHints, type ExplainCall, formatHint } from './connection-hints.ts';
 import { endsWithinLine } from './line-end.ts';

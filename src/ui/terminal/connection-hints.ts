@@ -4,7 +4,7 @@
 
 import { parseClientError } from '../../explain/diagnose/network/client-errors.ts';
 import type { FailedConnection } from '../../explain/diagnose/network/connection.ts';
-import type { OutputSource } from '../../kubectl/io.ts';
+import type { OutputSource } from '../../tools/kubectl/io.ts';
 import { pause } from '../state/page-time.ts';
 
 type Output = string | Uint8Array;

@@ -1,10 +1,10 @@
 // Hands a terminal over to the editor while a command waits for a buffer.
 
 import { flushSync } from 'svelte';
-import { CliError } from '../../command/errors.ts';
-import type { EditOptions } from '../../kubectl/io.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
+import { CliError } from '../../base/command/errors.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
+import type { EditOptions } from '../../tools/kubectl/io.ts';
 import { supportsVim, vimKeys } from '../editor/vim/setting.svelte.ts';
 import { EditSession } from '../state/editor/edit-session.svelte.ts';
 import type { Features } from '../state/features.ts';

@@ -3,7 +3,7 @@
 // Invariants: the cursor is within the line; what was typed after Enter is kept until the next prompt. A command of
 // several lines is one entry of the history.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 
 export interface Prompt {
   /** May hold colour codes. */

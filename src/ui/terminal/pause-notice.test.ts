@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Conductor } from '../../base/trace/conductor.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
 import { Command } from './command.ts';
 import { notifyOfPause } from './pause-notice.ts';
 

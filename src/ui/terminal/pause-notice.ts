@@ -1,6 +1,6 @@
 // Says why a command does not go on in a paused cluster, once per command.
 
-import type { ConductorState, WaitingGate } from '../../trace/conductor.ts';
+import type { ConductorState, WaitingGate } from '../../base/trace/conductor.ts';
 import { repeat } from '../state/page-time.ts';
 import type { Command } from './command.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { CoreV1Event } from '../../api/generated/types.ts';
-import { portabilityReason } from '../../api/portability.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { portabilityHints } from './portability-hints.ts';
 
 test('shows each new message once, and none from before the terminal opened', () => {

@@ -1,7 +1,7 @@
 // Shows in the terminal the Events about what would fail on a real cluster, since nothing else may look wrong.
 
-import type { CoreV1Event } from '../../api/generated/types.ts';
-import { portabilityReason } from '../../api/portability.ts';
+import type { CoreV1Event } from '../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../kubernetes/api/portability.ts';
 import { formatHint } from './connection-hints.ts';
 
 interface Events {

@@ -1,11 +1,11 @@
 // The prompt in front of a fake shell, which records what it runs.
 
 import { expect, test, vi } from 'vitest';
-import { FileTree } from '../../files/file-tree.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { isIncomplete, withoutPrompt } from '../../lib/shell-parser.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { isIncomplete, withoutPrompt } from '../../base/lib/shell-parser.ts';
+import { Conductor } from '../../base/trace/conductor.ts';
 import type { ShellIo } from '../../shell/command.ts';
-import { Conductor } from '../../trace/conductor.ts';
 import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
 

@@ -1,9 +1,9 @@
 // The terminal's prompt: a line editor in front of the shell. Keys go to the running command, or else to the editor.
 
+import { onAbort } from '../../base/lib/async/on-abort.ts';
+import { approvalWaitMessage } from '../../base/lib/http/restricted-egress.ts';
 import { currentSandbox } from '../../cluster/storage/index.ts';
-import type { KubectlIo } from '../../kubectl/io.ts';
-import { onAbort } from '../../lib/async/on-abort.ts';
-import { approvalWaitMessage } from '../../lib/http/restricted-egress.ts';
+import type { KubectlIo } from '../../tools/kubectl/io.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import type { Features } from '../state/features.ts';
 import { Command, type Screen } from './command.ts';

@@ -1,6 +1,6 @@
 // Terminal sessions for shells in containers. The prompt for kubectl and nodes is in prompt.ts.
 
-import { messageOf } from '../../lib/errors.ts';
+import { messageOf } from '../../base/lib/errors.ts';
 import type { Features } from '../state/features.ts';
 import { Command, type Screen } from './command.ts';
 import { notifyOfPause } from './pause-notice.ts';

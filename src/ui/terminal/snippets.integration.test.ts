@@ -2,15 +2,15 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readSnippets, snippetFiles, unseen } from '../../../test/fixtures/corpus/snippets.ts';
+import { createMemoryDisks } from '../../base/env/simulated/memory-disk.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { memoryFiles } from '../../base/files/memory-files.ts';
+import { poll } from '../../base/lib/testing/poll.ts';
 import { defaultClusterConfig } from '../../cluster/config/config.ts';
 import { type InProcessCluster, startInProcessCluster } from '../../cluster/in-process/in-process-cluster.ts';
 import { nodeHost } from '../../cluster/in-process/node-host.ts';
-import { createMemoryDisks } from '../../env/simulated/memory-disk.ts';
-import { FileTree } from '../../files/file-tree.ts';
-import { memoryFiles } from '../../files/memory-files.ts';
-import { textOf, userObjects } from '../../kubectl/export/objects.ts';
-import * as kubectl from '../../kubectl/index.ts';
-import { poll } from '../../lib/testing/poll.ts';
+import { textOf, userObjects } from '../../tools/kubectl/export/objects.ts';
+import * as kubectl from '../../tools/kubectl/index.ts';
 import type { Features } from '../state/features.ts';
 import { kubectlSession } from './prompt.ts';
 

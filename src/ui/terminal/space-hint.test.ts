@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { FileTree } from '../../files/file-tree.ts';
-import { attempt } from '../../lib/errors.ts';
+import { FileTree } from '../../base/files/file-tree.ts';
+import { attempt } from '../../base/lib/errors.ts';
 import { withSpaceHint } from './space-hint.ts';
 
 test('a command whose writes do not fit gets one hint with the limit and the usage', async () => {

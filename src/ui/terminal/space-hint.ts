@@ -1,7 +1,7 @@
 // Explains "No space left on device", which names neither the limit nor the usage.
 
-import type { FileTree } from '../../files/file-tree.ts';
-import { formatSize } from '../../lib/encoding/bytes.ts';
+import type { FileTree } from '../../base/files/file-tree.ts';
+import { formatSize } from '../../base/lib/encoding/bytes.ts';
 import type { ShellIo } from '../../shell/command.ts';
 
 export async function withSpaceHint<T>(tree: FileTree, io: Pick<ShellIo, 'hint'>, run: () => Promise<T>): Promise<T> {

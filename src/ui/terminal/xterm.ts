@@ -4,7 +4,7 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { WebLinksAddon } from '@xterm/addon-web-links';
 import { Terminal } from '@xterm/xterm';
-import { manualUrl } from '../../lib/manual.ts';
+import { manualUrl } from '../../base/lib/manual.ts';
 import { announce } from '../common/announce.ts';
 import type { Transcript } from './buffer-text.ts';
 import { TerminalSpeech } from './terminal-speech.ts';

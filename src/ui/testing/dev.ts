@@ -2,8 +2,8 @@
 // one object of every kind, `?pods=500` adds pods, and `?rolling=10` replaces that many per second.
 
 import { parseAllDocuments } from 'yaml';
+import { toBytes } from '../../base/lib/encoding/bytes.ts';
 import { lessonCatalog } from '../../lessons/index.ts';
-import { toBytes } from '../../lib/encoding/bytes.ts';
 import { openShell } from '../../shell/index.ts';
 import { startPage } from '../app/main.ts';
 import type { KubectlModule } from '../state/kubectl.ts';

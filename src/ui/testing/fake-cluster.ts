@@ -1,13 +1,13 @@
 // A fake cluster for component tests and development: in-memory list, watch, create, patch and delete, and a few
 // scripted reactions with trace events. Never shipped.
 
+import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import type { Gate, TraceRecord } from '../../base/env/trace.ts';
+import { Conductor } from '../../base/trace/conductor.ts';
+import { TraceLog } from '../../base/trace/log.ts';
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { type ClusterConfig, defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
 import { Partitions } from '../../cluster/partitions.ts';
-import type { ProcessFaults } from '../../env/process-faults.ts';
-import type { Gate, TraceRecord } from '../../env/trace.ts';
-import { Conductor } from '../../trace/conductor.ts';
-import { TraceLog } from '../../trace/log.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of any kind pass through here
 type Any = any;

@@ -1,7 +1,7 @@
 <!-- The fields of a trace record, collapsed by default. -->
 <script lang="ts">
-  import type { Json } from '../../env/env.ts';
-  import type { UnplacedEvent } from '../../trace/event.ts';
+  import type { Json } from '../../base/env/env.ts';
+  import type { UnplacedEvent } from '../../base/trace/event.ts';
   import { recordOf } from './describe.ts';
   import JsonValue from './JsonValue.svelte';
 

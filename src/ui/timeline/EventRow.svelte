@@ -1,9 +1,9 @@
 <!-- One action with its time and description. It expands to its steps, observed state, causes and trace record. -->
 <script lang="ts">
-  import { qualifiedKind } from '../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../base/lib/qualified-kind.ts';
+  import { isYours, type TraceEvent } from '../../base/trace/event.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
-  import { isYours, type TraceEvent } from '../../trace/event.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';

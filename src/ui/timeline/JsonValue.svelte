@@ -1,6 +1,6 @@
 <!-- Renders a small JSON value as names and values, with nested values as JSON that wraps between its tokens. -->
 <script lang="ts">
-  import type { Json } from '../../env/env.ts';
+  import type { Json } from '../../base/env/env.ts';
   import GlossaryText from '../glossary/GlossaryText.svelte';
 
   let { title = '', value }: { title?: string; value: Json | undefined } = $props();

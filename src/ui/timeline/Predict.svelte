@@ -1,6 +1,6 @@
 <!-- Asks the user to predict which component acts next, then reveals the answer. -->
 <script lang="ts">
-  import type { WaitingGate } from '../../trace/conductor.ts';
+  import type { WaitingGate } from '../../base/trace/conductor.ts';
   import { type Actor, actorOf, actors } from './actors.ts';
 
   interface Props {

@@ -1,11 +1,11 @@
 <!-- The timeline: cluster activity with its causes and effects and, while paused, the pending steps. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Gate } from '../../env/trace.ts';
+  import type { Gate } from '../../base/env/trace.ts';
+  import type { TraceEvent } from '../../base/trace/event.ts';
   import { describeAction, hasFinalDescription } from '../../explain/narrate/action-text.ts';
   import type { Action } from '../../explain/narrate/actions.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
-  import type { TraceEvent } from '../../trace/event.ts';
   import { counted } from '../common/counted.ts';
   import { download } from '../common/download.ts';
   import Icon from '../common/Icon.svelte';
@@ -99,7 +99,7 @@
   /** Exports the selected chain, or else the whole retained log. */
   async function save(kind: 'json' | 'otlp') {
     const events = timeline.query ? view.chain : (timeline.log?.events() ?? []);
-    const data = kind === 'json' ? events : (await import('../../trace/otlp.ts')).toOtlp(events);
+    const data = kind === 'json' ? events : (await import('../../base/trace/otlp.ts')).toOtlp(events);
     download(`drydock-trace${kind === 'otlp' ? '.otlp' : ''}.json`, JSON.stringify(data), 'application/json');
   }
 

@@ -1,11 +1,11 @@
 <!-- The pending steps of a paused cluster, each with a button that runs it. -->
 <script lang="ts">
+  import type { WaitingGate } from '../../base/trace/conductor.ts';
+  import { userOf } from '../../base/trace/fields.ts';
   import { learnerSettings } from '../../cluster/storage/index.ts';
   import { narrate } from '../../explain/narrate/narrate.ts';
   import { describeObserved, describeReason } from '../../explain/narrate/observations.ts';
   import { describeCache, describeQueue } from '../../explain/narrate/queue-and-cache.ts';
-  import type { WaitingGate } from '../../trace/conductor.ts';
-  import { userOf } from '../../trace/fields.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';
   import { useFeatures } from '../state/features.ts';

@@ -1,6 +1,6 @@
 // The choices for predicting which component acts next.
 
-import type { UnplacedEvent } from '../../trace/event.ts';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
 import { familyOf } from './components.ts';
 
 /** Each actor with a description of its action. */

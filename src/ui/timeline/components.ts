@@ -1,6 +1,6 @@
 // How components and their steps are named and coloured in the timeline.
 
-import type { Gate } from '../../env/trace.ts';
+import type { Gate } from '../../base/env/trace.ts';
 
 export type Family = 'store' | 'server' | 'loop' | 'scheduler' | 'node' | 'other';
 

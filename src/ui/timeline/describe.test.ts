@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { isYours, type UnplacedEvent } from '../../trace/event.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { event } from '../../trace/testing/event.ts';
+import { isYours, type UnplacedEvent } from '../../base/trace/event.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { event } from '../../base/trace/testing/event.ts';
 import { describeEvent, detailsOf, formatElapsed, keyEventsOf, weightOf } from './describe.ts';
 
 const pod = { kind: 'Pod', namespace: 'default', name: 'web-1', resourceVersion: '7' };

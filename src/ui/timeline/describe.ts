@@ -1,12 +1,12 @@
 // Short descriptions of trace events, and their importance in the timeline.
 
 import { addonNamespaces, isSystemNamespace } from '../../addons/system-namespaces.ts';
+import { significanceOf } from '../../base/trace/decisions.ts';
+import { isYours, type TraceEvent, type UnplacedEvent } from '../../base/trace/event.ts';
+import { observationsOf, userOf, verbOf } from '../../base/trace/fields.ts';
+import { describeIntents } from '../../base/trace/intent-text.ts';
+import { intentOf, isForEndpoints, isIdle, subresourceOf } from '../../base/trace/intents.ts';
 import { isPreemption } from '../../explain/narrate/narrate.ts';
-import { significanceOf } from '../../trace/decisions.ts';
-import { isYours, type TraceEvent, type UnplacedEvent } from '../../trace/event.ts';
-import { observationsOf, userOf, verbOf } from '../../trace/fields.ts';
-import { describeIntents } from '../../trace/intent-text.ts';
-import { intentOf, isForEndpoints, isIdle, subresourceOf } from '../../trace/intents.ts';
 
 /**
  * 'main': a change or decision. 'own': the same, for system components. 'detail': an intermediate or redundant

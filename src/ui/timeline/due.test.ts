@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 import { dueFor } from './due.ts';
 
 const pod = (state: object, more: object = {}): Pod =>

@@ -1,6 +1,6 @@
 // Describes the next timer, for a paused cluster with no pending steps.
 
-import type { Pod } from '../../api/generated/types.ts';
+import type { Pod } from '../../kubernetes/api/generated/types.ts';
 
 const defaultPeriodSeconds = 10;
 

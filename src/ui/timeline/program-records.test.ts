@@ -1,6 +1,10 @@
 // A user's program may record any JSON as its observation.
 
 import { expect, test } from 'vitest';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { toOtlp } from '../../base/trace/otlp.ts';
+import { event } from '../../base/trace/testing/event.ts';
 import { narrate } from '../../explain/narrate/narrate.ts';
 import { describeObserved } from '../../explain/narrate/observations.ts';
 import { describeQueue } from '../../explain/narrate/queue-and-cache.ts';
@@ -8,10 +12,6 @@ import { scenesOf } from '../../explain/narrate/scenes.ts';
 import { wholeTrace } from '../../explain/sequence/selection.ts';
 import { buildSequence } from '../../explain/sequence/sequence.ts';
 import { TraceIndex } from '../../explain/sequence/trace-index.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { toOtlp } from '../../trace/otlp.ts';
-import { event } from '../../trace/testing/event.ts';
 import { compileCondition } from '../state/trace/expression.ts';
 import { activityOf } from '../views/objects/activity.ts';
 import { attemptsOf } from '../views/scheduling/attempts.ts';

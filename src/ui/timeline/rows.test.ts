@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import type { UnplacedEvent } from '../../base/trace/event.ts';
+import { TraceLog } from '../../base/trace/log.ts';
+import { event, type PartialEvent } from '../../base/trace/testing/event.ts';
 import { describeAction } from '../../explain/narrate/action-text.ts';
-import type { UnplacedEvent } from '../../trace/event.ts';
-import { TraceLog } from '../../trace/log.ts';
-import { event, type PartialEvent } from '../../trace/testing/event.ts';
 import { weightOf } from './describe.ts';
 import { describeBackground, type Row, Rows } from './rows.ts';
 

@@ -3,6 +3,8 @@
 // Invariants: rows are in time order, even if an effect arrives before its cause; a background row is at the end of
 // its period; every event of a row is in the log.
 
+import { pluralize } from '../../base/lib/pluralize.ts';
+import { isYours, type TraceEvent } from '../../base/trace/event.ts';
 import { formatList } from '../../explain/explanation.ts';
 import {
   type Action,
@@ -13,8 +15,6 @@ import {
   isRetried,
   sortTime,
 } from '../../explain/narrate/actions.ts';
-import { pluralize } from '../../lib/pluralize.ts';
-import { isYours, type TraceEvent } from '../../trace/event.ts';
 import { type BackgroundKind, backgroundKindOf } from './describe.ts';
 
 export interface ActionRow extends Action {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TraceEvent } from '../../trace/event.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
 import { Search } from './search.ts';
 
 const event = (seq: number): TraceEvent => ({

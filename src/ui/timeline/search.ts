@@ -1,7 +1,7 @@
 // Searches the log incrementally, newest first, since most searches are abandoned while the user types.
 // Invariant: matches are in log order and without gaps; of events added since the start, only the newest are kept.
 
-import type { TraceEvent } from '../../trace/event.ts';
+import type { TraceEvent } from '../../base/trace/event.ts';
 
 /** The limit on matches added after the search began. */
 const maxNewMatches = 12_000;

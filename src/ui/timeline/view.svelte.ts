@@ -1,8 +1,8 @@
 // The timeline's view of the log: its newest rows, updated live, or the selected causal chain.
 
+import type { TraceEvent } from '../../base/trace/event.ts';
+import type { TraceLog } from '../../base/trace/log.ts';
 import { narrate } from '../../explain/narrate/narrate.ts';
-import type { TraceEvent } from '../../trace/event.ts';
-import type { TraceLog } from '../../trace/log.ts';
 import { later } from '../state/page-time.ts';
 import type { TimelineState } from '../state/trace/timeline.svelte.ts';
 import { keyEventsOf, lineOf, weightOf } from './describe.ts';

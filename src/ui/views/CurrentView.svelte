@@ -1,7 +1,7 @@
 <!-- Loads and shows the current view, or the cluster diagram if that view is not available. -->
 <script lang="ts">
   import '../design/system-colors.css';
-  import { messageOf } from '../../lib/errors.ts';
+  import { messageOf } from '../../base/lib/errors.ts';
   import { useFeatures } from '../state/features.ts';
   import ClusterView from './cluster/ClusterView.svelte';
   import type { DiagramControls } from './cluster/diagram-controls.svelte.ts';

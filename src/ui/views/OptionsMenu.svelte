@@ -1,7 +1,7 @@
 <!-- The cluster pane's menu: display options, and adding and removing nodes. -->
 <script lang="ts">
+  import { messageOf } from '../../base/lib/errors.ts';
   import type { NodePool } from '../../cluster/cluster.ts';
-  import { messageOf } from '../../lib/errors.ts';
   import Icon from '../common/Icon.svelte';
   import Menu from '../common/Menu.svelte';
   import { useFeatures } from '../state/features.ts';

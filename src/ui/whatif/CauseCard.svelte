@@ -1,10 +1,10 @@
 <!-- One cause of an outcome: the field with its value, and what it did. -->
 <script lang="ts">
   import { stringify } from 'yaml';
-  import type { Cause } from '../../whatif/causes/cause.ts';
-  import { causeText } from '../../whatif/causes/types/index.ts';
-  import { unsetText } from '../../whatif/text/field-text.ts';
-  import { objectText } from '../../whatif/text/names.ts';
+  import type { Cause } from '../../experiments/whatif/causes/cause.ts';
+  import { causeText } from '../../experiments/whatif/causes/types/index.ts';
+  import { unsetText } from '../../experiments/whatif/text/field-text.ts';
+  import { objectText } from '../../experiments/whatif/text/names.ts';
   import NamedText from '../common/NamedText.svelte';
 
   interface Props {

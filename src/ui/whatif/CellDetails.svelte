@@ -1,11 +1,11 @@
 <!-- What happened in the selected cell, which field decided it, and its replay. -->
 <script lang="ts">
-  import type { Cause } from '../../whatif/causes/cause.ts';
-  import type { Run, WhatIfHost } from '../../whatif/host.ts';
-  import { adviceFor, adviceWords } from '../../whatif/text/advice-text.ts';
-  import { transitionText } from '../../whatif/text/change-text.ts';
-  import { disruptionsText, markAccepted, objectText } from '../../whatif/text/names.ts';
-  import { shownCauses } from '../../whatif/text/shown-causes.ts';
+  import type { Cause } from '../../experiments/whatif/causes/cause.ts';
+  import type { Run, WhatIfHost } from '../../experiments/whatif/host.ts';
+  import { adviceFor, adviceWords } from '../../experiments/whatif/text/advice-text.ts';
+  import { transitionText } from '../../experiments/whatif/text/change-text.ts';
+  import { disruptionsText, markAccepted, objectText } from '../../experiments/whatif/text/names.ts';
+  import { shownCauses } from '../../experiments/whatif/text/shown-causes.ts';
   import { useFeatures } from '../state/features.ts';
   import CauseCard from './CauseCard.svelte';
   import DisruptionLabel from './DisruptionLabel.svelte';

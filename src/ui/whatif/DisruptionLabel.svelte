@@ -1,6 +1,6 @@
 <!-- The heading of a row, in which a browser's translator keeps the names. NamedText cannot tell "Rollout of web" from prose. -->
 <script lang="ts">
-  import type { Disruption } from '../../whatif/report.ts';
+  import type { Disruption } from '../../experiments/whatif/report.ts';
 
   let { text, disruptions }: { text: string; disruptions: readonly Disruption[] } = $props();
 

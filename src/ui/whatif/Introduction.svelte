@@ -1,7 +1,7 @@
 <!-- What `whatif` does and what it would test, shown until there is a result. -->
 <script lang="ts">
-  import { manualUrl } from '../../lib/manual.ts';
-  import { modelText } from '../../whatif/text/model-text.ts';
+  import { manualUrl } from '../../base/lib/manual.ts';
+  import { modelText } from '../../experiments/whatif/text/model-text.ts';
   import { counted } from '../common/counted.ts';
   import NamedText from '../common/NamedText.svelte';
   import type { Preview } from './session.svelte.ts';

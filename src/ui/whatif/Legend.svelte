@@ -1,7 +1,7 @@
 <!-- What the words in the table mean, shown until a cell is selected. -->
 <script lang="ts">
-  import { type Report, verdicts } from '../../whatif/report.ts';
-  import { verdictText } from '../../whatif/text/cell-text.ts';
+  import { type Report, verdicts } from '../../experiments/whatif/report.ts';
+  import { verdictText } from '../../experiments/whatif/text/cell-text.ts';
   import { meanings, notesIn } from './details.ts';
   import VerdictGlyph from './VerdictGlyph.svelte';
 

@@ -1,10 +1,10 @@
 <!-- What a result is based on: the objects that are not modelled, the model's limits, and its assumptions. -->
 <script lang="ts">
-  import { manualUrl } from '../../lib/manual.ts';
-  import type { Report } from '../../whatif/report.ts';
-  import { modelText } from '../../whatif/text/model-text.ts';
-  import { assumptionList, type NoteList, notModelledLists } from '../../whatif/text/notes.ts';
-  import { coverageText } from '../../whatif/text/summary-text.ts';
+  import { manualUrl } from '../../base/lib/manual.ts';
+  import type { Report } from '../../experiments/whatif/report.ts';
+  import { modelText } from '../../experiments/whatif/text/model-text.ts';
+  import { assumptionList, type NoteList, notModelledLists } from '../../experiments/whatif/text/notes.ts';
+  import { coverageText } from '../../experiments/whatif/text/summary-text.ts';
   import NamedText from '../common/NamedText.svelte';
 
   let { report }: { report: Report } = $props();

@@ -1,6 +1,6 @@
 <!-- Opens a cell's replay, and then links to it, because the browser may have blocked the new tab. -->
 <script lang="ts">
-  import type { OpenedReplay, ReplayRequest, WhatIfHost } from '../../whatif/host.ts';
+  import type { OpenedReplay, ReplayRequest, WhatIfHost } from '../../experiments/whatif/host.ts';
   import { announce } from '../common/announce.ts';
   import Icon from '../common/Icon.svelte';
   import { sentenceOf } from '../sandboxes/format.ts';

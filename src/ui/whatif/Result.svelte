@@ -1,10 +1,10 @@
 <!-- A run's summary and table, with the selected cell's details and the model's limits beside them. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { compareReports } from '../../whatif/compare.ts';
-  import type { Run } from '../../whatif/host.ts';
-  import { comparisonText } from '../../whatif/text/change-text.ts';
-  import { summaryText, summaryTone } from '../../whatif/text/summary-text.ts';
+  import { compareReports } from '../../experiments/whatif/compare.ts';
+  import type { Run } from '../../experiments/whatif/host.ts';
+  import { comparisonText } from '../../experiments/whatif/text/change-text.ts';
+  import { summaryText, summaryTone } from '../../experiments/whatif/text/summary-text.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';

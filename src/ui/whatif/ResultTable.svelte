@@ -1,11 +1,11 @@
 <!-- The table of disruptions against Services and workloads. It is one tab stop, and the selection follows the arrow keys. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { columnsOf } from '../../whatif/compare.ts';
-  import { cellFails, type Report } from '../../whatif/report.ts';
-  import { conditionText, deadTrafficText, dropText } from '../../whatif/text/cell-text.ts';
-  import { changeText } from '../../whatif/text/change-text.ts';
-  import { labelsFor, markAccepted } from '../../whatif/text/names.ts';
+  import { columnsOf } from '../../experiments/whatif/compare.ts';
+  import { cellFails, type Report } from '../../experiments/whatif/report.ts';
+  import { conditionText, deadTrafficText, dropText } from '../../experiments/whatif/text/cell-text.ts';
+  import { changeText } from '../../experiments/whatif/text/change-text.ts';
+  import { labelsFor, markAccepted } from '../../experiments/whatif/text/names.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import DisruptionLabel from './DisruptionLabel.svelte';

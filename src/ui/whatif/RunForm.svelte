@@ -1,7 +1,7 @@
 <!-- The options of a run, the button that starts or cancels it, and its progress. -->
 <script lang="ts">
   import { isSystemNamespace } from '../../addons/system-namespaces.ts';
-  import { maxSeeds } from '../../whatif/flags.ts';
+  import { maxSeeds } from '../../experiments/whatif/flags.ts';
   import { counted } from '../common/counted.ts';
   import Icon from '../common/Icon.svelte';
   import { useFeatures } from '../state/features.ts';

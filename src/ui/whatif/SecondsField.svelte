@@ -1,6 +1,6 @@
 <!-- An optional duration, entered in seconds. -->
 <script lang="ts">
-  import { maxDurationMs } from '../../whatif/flags.ts';
+  import { maxDurationMs } from '../../experiments/whatif/flags.ts';
 
   interface Props {
     label: string;

@@ -1,6 +1,6 @@
 <!-- The edit that improved a cell in the simulation, or that none was found. -->
 <script lang="ts">
-  import type { AdviceWords } from '../../whatif/text/advice-text.ts';
+  import type { AdviceWords } from '../../experiments/whatif/text/advice-text.ts';
   import NamedText from '../common/NamedText.svelte';
   import EditYaml from './EditYaml.svelte';
 

@@ -1,7 +1,7 @@
 <!-- Runs `whatif` on the page's cluster, and shows the last result. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { columnsOf } from '../../whatif/compare.ts';
+  import { columnsOf } from '../../experiments/whatif/compare.ts';
   import Dialog from '../common/Dialog.svelte';
   import Icon from '../common/Icon.svelte';
   import NamedText from '../common/NamedText.svelte';

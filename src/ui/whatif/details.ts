@@ -1,6 +1,6 @@
 // The words and figures that only the dialog shows for a cell.
 
-import type { Cell, Report } from '../../whatif/report.ts';
+import type { Cell, Report } from '../../experiments/whatif/report.ts';
 import {
   cellText,
   dropText,
@@ -8,7 +8,7 @@ import {
   outcomeText,
   variantWords,
   verdictText,
-} from '../../whatif/text/cell-text.ts';
+} from '../../experiments/whatif/text/cell-text.ts';
 import type { CellState, GridCell } from './grid.ts';
 
 export const meanings: Record<CellState, string> = {

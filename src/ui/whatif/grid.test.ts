@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { compareReports } from '../../whatif/compare.ts';
-import { disruptionsText } from '../../whatif/text/names.ts';
+import { compareReports } from '../../experiments/whatif/compare.ts';
+import { disruptionsText } from '../../experiments/whatif/text/names.ts';
 import { cellAfterKey, type Grid, gridOf, groupRows, problemsOf } from './grid.ts';
 import { down, reduced, runOf, webDeployment, webService } from './testing/runs.ts';
 

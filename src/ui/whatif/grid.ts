@@ -1,6 +1,6 @@
 // Arranges a report as the dialog's table: columns, groups of rows, and what each cell shows.
 
-import { type Change, type Comparison, columnsOf, rowKey } from '../../whatif/compare.ts';
+import { type Change, type Comparison, columnsOf, rowKey } from '../../experiments/whatif/compare.ts';
 import {
   type Cell,
   cellFails,
@@ -8,8 +8,8 @@ import {
   failsFromStart,
   type Report,
   type Verdict,
-} from '../../whatif/report.ts';
-import { keyOf, type ObjectName } from '../../whatif/scenario.ts';
+} from '../../experiments/whatif/report.ts';
+import { keyOf, type ObjectName } from '../../experiments/whatif/scenario.ts';
 
 export type CellState = Verdict | 'notJudged';
 

@@ -2,7 +2,7 @@
 
 import { createSubscriber } from 'svelte/reactivity';
 import { currentSandbox } from '../../cluster/storage/index.ts';
-import type { OpenedReplay, ReplayRequest, Run, WhatIfHost } from '../../whatif/host.ts';
+import type { OpenedReplay, ReplayRequest, Run, WhatIfHost } from '../../experiments/whatif/host.ts';
 import type { Features } from '../state/features.ts';
 import { isFigure } from '../state/figure-mode.ts';
 import { openPagePool } from './page-pool.ts';

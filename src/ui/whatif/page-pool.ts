@@ -1,8 +1,8 @@
 // The Web Workers that run the simulations of `whatif`.
 
-import { simulatorWorker } from '../../env/worker/simulator-worker.ts';
-import { openWorkerPool } from '../../lib/async/worker-pool.ts';
-import type { SimulatorPool } from '../../whatif/host.ts';
+import { simulatorWorker } from '../../base/env/worker/simulator-worker.ts';
+import { openWorkerPool } from '../../base/lib/async/worker-pool.ts';
+import type { SimulatorPool } from '../../experiments/whatif/host.ts';
 
 /** Each worker holds a whole simulated cluster, and settles each seed by itself, so more would gain little. */
 const maxWorkers = 4;

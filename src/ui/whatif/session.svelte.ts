@@ -1,17 +1,17 @@
 // The state behind the What if dialog. It outlives the dialog, so that a run continues while that is closed, and the
 // learner returns to the same cell after an edit.
 
-import { abortable } from '../../lib/async/abortable.ts';
-import type { CopyOptions, Run } from '../../whatif/host.ts';
-import { scenarioFromCluster } from '../../whatif/input/from-cluster.ts';
-import { InputError, NothingToTestError } from '../../whatif/input/input-error.ts';
-import { checkExperiments } from '../../whatif/input/limits.ts';
-import type { SourceCluster } from '../../whatif/input/read-cluster.ts';
-import { hasSameInput, recordRun } from '../../whatif/record-run.ts';
-import { defaultOptions, type Progress, type Report, type RunOptions } from '../../whatif/report.ts';
-import { runWithAdvice } from '../../whatif/run.ts';
-import type { Scenario } from '../../whatif/scenario.ts';
-import { summaryText } from '../../whatif/text/summary-text.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
+import type { CopyOptions, Run } from '../../experiments/whatif/host.ts';
+import { scenarioFromCluster } from '../../experiments/whatif/input/from-cluster.ts';
+import { InputError, NothingToTestError } from '../../experiments/whatif/input/input-error.ts';
+import { checkExperiments } from '../../experiments/whatif/input/limits.ts';
+import type { SourceCluster } from '../../experiments/whatif/input/read-cluster.ts';
+import { hasSameInput, recordRun } from '../../experiments/whatif/record-run.ts';
+import { defaultOptions, type Progress, type Report, type RunOptions } from '../../experiments/whatif/report.ts';
+import { runWithAdvice } from '../../experiments/whatif/run.ts';
+import type { Scenario } from '../../experiments/whatif/scenario.ts';
+import { summaryText } from '../../experiments/whatif/text/summary-text.ts';
 import { announce } from '../common/announce.ts';
 import { sentenceOf } from '../sandboxes/format.ts';
 import type { Features } from '../state/features.ts';

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { openIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
 import { whatIfDiskOf } from '../../cluster/storage/names.ts';
 import { deleteSandbox } from '../../cluster/storage/sandboxes/delete.ts';
 import { stubBrowser } from '../../cluster/storage/testing/browser.ts';
 import { addEntry } from '../../cluster/storage/testing/entries.ts';
-import { openIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import { notModelledLists } from '../../whatif/text/notes.ts';
+import { notModelledLists } from '../../experiments/whatif/text/notes.ts';
 import { readStoredRun, storeRun } from './stored-run.ts';
 import { down, runOf, webService } from './testing/runs.ts';
 

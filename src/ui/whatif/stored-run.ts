@@ -1,8 +1,8 @@
 // Stores a sandbox's last run of `whatif`. A run can be repeated, so no failure of storage is an error.
 
+import { openIndexedDbDisk, readIndexedDbDisk } from '../../base/env/worker/indexeddb-disk.ts';
 import { whatIfDiskOf } from '../../cluster/storage/index.ts';
-import { openIndexedDbDisk, readIndexedDbDisk } from '../../env/worker/indexeddb-disk.ts';
-import type { Run } from '../../whatif/host.ts';
+import type { Run } from '../../experiments/whatif/host.ts';
 
 export interface StoredRun extends Run {
   /** This sandbox is a replay of one of the run's cells, so the run tested another cluster. */

@@ -1,8 +1,8 @@
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { Run } from '../../whatif/host.ts';
-import type { TestedEdit } from '../../whatif/report.ts';
-import { deploymentNamed, serviceNamed } from '../../whatif/testing/reports.ts';
+import type { Run } from '../../experiments/whatif/host.ts';
+import type { TestedEdit } from '../../experiments/whatif/report.ts';
+import { deploymentNamed, serviceNamed } from '../../experiments/whatif/testing/reports.ts';
 import { examMode } from '../state/exam-mode.svelte.ts';
 import { openReady } from '../testing/open-page.ts';
 import { pageHostOf } from './page-host.ts';

@@ -1,6 +1,6 @@
 // What the sections of the add-on benchmark share.
 
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
 import type {} from '../../../src/ui/app/automation.ts';
 import type { BareBrowser } from '../bare-browser.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Tree, tar } from '../../../scripts/build-node-image/archive.ts';
 import { cache, sha256 } from '../../../scripts/build-node-image/context.mjs';
 import { unpackPackages } from '../../../scripts/build-node-image/packages.ts';
-import { tarOf } from '../../../src/image-store/testing/oci-layout.ts';
+import { tarOf } from '../../../src/nodes/image-store/testing/oci-layout.ts';
 
 export type Architecture = 'amd64' | '386';
 

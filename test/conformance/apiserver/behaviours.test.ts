@@ -1,7 +1,7 @@
 // Conformance: kind-specific and API-wide behaviour. Named after the official tests.
 
 import { describe, expect, test } from 'vitest';
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
 import { applyPatch, jsonPatch, mergePatch, strategicPatch, useCluster, type Watching } from '../support/cluster.ts';
 
 const cluster = useCluster();

@@ -1,7 +1,7 @@
 // Broken manifests: the server rejects each, the line and cause are reported, and the fixed text is accepted.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findLikelyMistakes, findMistakes, fixAll } from '../../../src/kubectl/advice/index.ts';
+import { findLikelyMistakes, findMistakes, fixAll } from '../../../src/tools/kubectl/advice/index.ts';
 import { type KubectlFixture, startFixture } from '../kubectl/our-kubectl.ts';
 import { kinds } from './manifests/broken.ts';
 import { sound } from './manifests/sound.ts';

@@ -1,9 +1,9 @@
 // Requests for our API server and the real one, grouped into sessions of dependent requests.
 
-import { cluster } from '../../../src/apiserver/testing/tables/cluster.ts';
-import { network } from '../../../src/apiserver/testing/tables/network.ts';
-import { storageKinds } from '../../../src/apiserver/testing/tables/storage.ts';
-import { workloads } from '../../../src/apiserver/testing/tables/workloads.ts';
+import { cluster } from '../../../src/kubernetes/apiserver/testing/tables/cluster.ts';
+import { network } from '../../../src/kubernetes/apiserver/testing/tables/network.ts';
+import { storageKinds } from '../../../src/kubernetes/apiserver/testing/tables/storage.ts';
+import { workloads } from '../../../src/kubernetes/apiserver/testing/tables/workloads.ts';
 import type { Call } from './pair.ts';
 
 export interface Session {

@@ -6,8 +6,8 @@ import { webcrypto, X509Certificate } from 'node:crypto';
 import { request as httpsRequest } from 'node:https';
 import * as x509 from '@peculiar/x509';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 let cluster: Headless;

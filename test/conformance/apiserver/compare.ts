@@ -1,9 +1,9 @@
 // Compares our response to a generated write with the real API server's: status code, warnings, and the whole object
 // with its managedFields or, for a rejection, the fields and reasons that it names. Message texts are not compared.
 
-import type { Status } from '../../../src/api/generated/types.ts';
-import { FieldSet } from '../../../src/api/managed-fields/field-set.ts';
-import type { KubeObject } from '../../../src/apiserver/object.ts';
+import type { Status } from '../../../src/kubernetes/api/generated/types.ts';
+import { FieldSet } from '../../../src/kubernetes/api/managed-fields/field-set.ts';
+import type { KubeObject } from '../../../src/kubernetes/apiserver/object.ts';
 import { isIgnored, managerOf } from './known-differences.ts';
 
 export interface Reply {

@@ -1,8 +1,8 @@
 // Compares the OpenAPI definitions that are published for CRDs with the real kube-apiserver's.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findApiServer } from '../../../src/kubernetes/api/testing/real-apiserver.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { type ApiServerPair, startApiServerPair } from './pair.ts';
 

@@ -1,8 +1,8 @@
 // Generates edits of built-in objects from their schema, and expresses an edit as each type of patch.
 
-import { type FieldSchema, type Scalar, type Shape, typeSchema } from '../../../src/api/schema/schema.ts';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
-import { isObject } from '../../../src/lib/is-object.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
+import { isObject } from '../../../src/base/lib/is-object.ts';
+import { type FieldSchema, type Scalar, type Shape, typeSchema } from '../../../src/kubernetes/api/schema/schema.ts';
 import { isUnedited } from './known-differences.ts';
 
 /** Sets the value at a path, or removes it if `value` is undefined. */

@@ -1,9 +1,9 @@
 // Compares field selectors with the real kube-apiserver's: which fields each kind accepts, and what they select.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { groupVersion, resources } from '../../../src/api/resources.ts';
-import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { groupVersion, resources } from '../../../src/kubernetes/api/resources.ts';
+import { findApiServer } from '../../../src/kubernetes/api/testing/real-apiserver.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { type ApiServerPair, type Call, startApiServerPair } from './pair.ts';
 

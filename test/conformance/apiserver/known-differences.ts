@@ -1,13 +1,13 @@
 // Where our responses to generated writes may differ from kube-apiserver 1.34's, and why. Each entry is as narrow as its
 // cause, and is stated in docs/reference/differences.md unless Kubernetes itself changed after 1.34.
 
-import type { ManagedFieldsEntry, Status } from '../../../src/api/generated/types.ts';
-import { patchTypes } from '../../../src/api/patch/index.ts';
-import type { JsonPatchOperation } from '../../../src/api/patch/json-patch.ts';
-import { type Shape, typeSchema } from '../../../src/api/schema/schema.ts';
-import type { KubeObject } from '../../../src/apiserver/object.ts';
-import { deepEqual } from '../../../src/lib/deep-equal.ts';
-import { isObject } from '../../../src/lib/is-object.ts';
+import { deepEqual } from '../../../src/base/lib/deep-equal.ts';
+import { isObject } from '../../../src/base/lib/is-object.ts';
+import type { ManagedFieldsEntry, Status } from '../../../src/kubernetes/api/generated/types.ts';
+import { patchTypes } from '../../../src/kubernetes/api/patch/index.ts';
+import type { JsonPatchOperation } from '../../../src/kubernetes/api/patch/json-patch.ts';
+import { type Shape, typeSchema } from '../../../src/kubernetes/api/schema/schema.ts';
+import type { KubeObject } from '../../../src/kubernetes/apiserver/object.ts';
 import type { Difference, Reply } from './compare.ts';
 import type { Call } from './pair.ts';
 

@@ -2,9 +2,9 @@
 // known-differences.ts list what may differ.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findApiServer } from '../../../src/api/testing/real-apiserver.ts';
-import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
-import { fullOnly, skipIf } from '../../../src/lib/testing/skip.ts';
+import { firstNewSeed } from '../../../src/base/lib/testing/new-seeds.ts';
+import { fullOnly, skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findApiServer } from '../../../src/kubernetes/api/testing/real-apiserver.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { kinds, sessions } from './cases.ts';
 import { type ApiServerPair, startApiServerPair } from './pair.ts';

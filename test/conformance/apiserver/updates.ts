@@ -1,14 +1,14 @@
 // Creates a built-in object on our API server and on the real one, then sends both the same seeded updates and patches.
 
-import { patchTypes } from '../../../src/api/patch/index.ts';
-import { collectionPath } from '../../../src/api/paths.ts';
-import { type Resource, resources } from '../../../src/api/resources.ts';
-import type { KubeObject } from '../../../src/apiserver/object.ts';
-import { cluster } from '../../../src/apiserver/testing/tables/cluster.ts';
-import { network } from '../../../src/apiserver/testing/tables/network.ts';
-import { storageKinds } from '../../../src/apiserver/testing/tables/storage.ts';
-import { workloads } from '../../../src/apiserver/testing/tables/workloads.ts';
-import { pick, type Random, seededRandom } from '../../../src/env/random.ts';
+import { pick, type Random, seededRandom } from '../../../src/base/env/random.ts';
+import { patchTypes } from '../../../src/kubernetes/api/patch/index.ts';
+import { collectionPath } from '../../../src/kubernetes/api/paths.ts';
+import { type Resource, resources } from '../../../src/kubernetes/api/resources.ts';
+import type { KubeObject } from '../../../src/kubernetes/apiserver/object.ts';
+import { cluster } from '../../../src/kubernetes/apiserver/testing/tables/cluster.ts';
+import { network } from '../../../src/kubernetes/apiserver/testing/tables/network.ts';
+import { storageKinds } from '../../../src/kubernetes/apiserver/testing/tables/storage.ts';
+import { workloads } from '../../../src/kubernetes/apiserver/testing/tables/workloads.ts';
 import { compareResponses, type Difference, type Reply } from './compare.ts';
 import { chance, type Edit, edited, fieldsOf, generateEdit, jsonPatch, resolve, sparsePatch } from './edits.ts';
 import { hasDuplicateManagers, knownDifference } from './known-differences.ts';

@@ -3,8 +3,8 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import WebSocket from 'ws';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 let cluster: Headless;

@@ -5,9 +5,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
-import { freePort } from '../../../src/lib/testing/free-port.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { freePort } from '../../../src/base/lib/testing/free-port.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
 
 const found = findKubectl();
 const binary = found.path ?? '';

@@ -9,9 +9,9 @@ import { brotliDecompressSync } from 'node:zlib';
 import { openDB } from 'idb';
 import { unpackTar } from 'modern-tar';
 import { expect, onTestFinished, test } from 'vitest';
-import { startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { openIndexedDbDisk } from '../../../src/base/env/worker/indexeddb-disk.ts';
+import { startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { startInProcessCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
-import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
 import { expectHarbour } from '../support/stored-objects.ts';
 
 const fixture = (name: string) => brotliDecompressSync(readFileSync(join('test/fixtures/format-1', name)));

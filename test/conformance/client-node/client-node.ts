@@ -3,8 +3,8 @@
 
 import * as k8s from '@kubernetes/client-node';
 import { afterAll, beforeAll } from 'vitest';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import type { ServeOptions } from '../../../src/bridge/headless/options.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
+import type { ServeOptions } from '../../../src/cli/bridge/headless/options.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 export const plain: ServeOptions = { ...plainCluster, compactionInterval: 0 };

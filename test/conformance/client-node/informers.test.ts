@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as k8s from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
-import { startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { plain, useOfficialClient } from './client-node.ts';
 
 const client = useOfficialClient();

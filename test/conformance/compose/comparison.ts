@@ -1,7 +1,7 @@
 // Judges our `config` by the real one. A project gives the same result, or we print a message that names the cause.
 
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import type { Result } from '../../../src/helm/testing/terminal.ts';
+import { parseYamlValue } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import type { Result } from '../../../src/tools/helm/testing/terminal.ts';
 import type { GeneratedProject } from './generator/project.ts';
 import { type Difference, knownAs, knownRefusal } from './known-differences.ts';
 import type { Results } from './run-both.ts';

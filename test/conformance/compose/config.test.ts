@@ -4,10 +4,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import { home } from '../../../src/files/path.ts';
-import { readTree } from '../../../src/helm/testing/terminal.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { home } from '../../../src/base/files/path.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { parseYamlValue } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { readTree } from '../../../src/tools/helm/testing/terminal.ts';
 import { compose, expectSame, runBoth } from './run-both.ts';
 
 const project = {

@@ -2,9 +2,9 @@
 // COMPOSE_SEEDS=7 one. The release tier draws new ones.
 
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../../src/env/random.ts';
-import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { seededRandom } from '../../../src/base/env/random.ts';
+import { firstNewSeed } from '../../../src/base/lib/testing/new-seeds.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { judge, type Verdict } from './comparison.ts';
 import { type GeneratedProject, generateProject } from './generator/project.ts';
 import { compose, runBoth } from './run-both.ts';

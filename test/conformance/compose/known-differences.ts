@@ -2,7 +2,7 @@
 // docs/docker/compose.md states each of them.
 
 import { isDeepStrictEqual } from 'node:util';
-import { cleanPath } from '../../../src/files/path.ts';
+import { cleanPath } from '../../../src/base/files/path.ts';
 import type { GeneratedProject } from './generator/project.ts';
 
 export interface Difference {

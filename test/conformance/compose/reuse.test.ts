@@ -1,7 +1,7 @@
 // `extends` and `include` give the same project as in real Compose, or fail where it does.
 
 import { expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { compose, expectSame } from './run-both.ts';
 
 const files = {

@@ -5,11 +5,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
-import { parseYamlValue } from '../../../src/api/serializer/yaml-parser.ts';
-import { condaProgram } from '../../../src/api/testing/conda.ts';
-import { home } from '../../../src/files/path.ts';
-import { openTerminal, type Result } from '../../../src/helm/testing/terminal.ts';
-import { shellSplit } from '../../../src/lib/shell-commands.ts';
+import { home } from '../../../src/base/files/path.ts';
+import { shellSplit } from '../../../src/base/lib/shell-commands.ts';
+import { parseYamlValue } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { condaProgram } from '../../../src/kubernetes/api/testing/conda.ts';
+import { openTerminal, type Result } from '../../../src/tools/helm/testing/terminal.ts';
 
 export const compose = condaProgram('docker-compose', 'docker-compose', '5.5.1');
 

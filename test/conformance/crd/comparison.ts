@@ -1,9 +1,9 @@
 // Sends each request to our API server and to the real one, and collects the responses that differ.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ManagedFieldsEntry } from '../../../src/api/generated/types.ts';
-import type { KubeObject } from '../../../src/apiserver/object.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
+import type { ManagedFieldsEntry } from '../../../src/kubernetes/api/generated/types.ts';
+import type { KubeObject } from '../../../src/kubernetes/apiserver/object.ts';
 import { type Call, show } from '../apiserver/pair.ts';
 import type { Difference, Outcome } from './known-differences.ts';
 

@@ -1,7 +1,7 @@
 // Random CEL expressions over one fixed schema, and random values of that schema.
 
-import type { JSONSchemaProps } from '../../../src/api/generated/types.ts';
-import { pick, type Random } from '../../../src/env/random.ts';
+import { pick, type Random } from '../../../src/base/env/random.ts';
+import type { JSONSchemaProps } from '../../../src/kubernetes/api/generated/types.ts';
 
 const text = (maxLength: number) => ({ type: 'string', maxLength });
 const list = (items: object, maxItems: number, more = {}) => ({ type: 'array', items, maxItems, ...more });

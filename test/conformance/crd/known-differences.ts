@@ -2,10 +2,10 @@
 // docs/reference/differences.md states each of them.
 
 import { isDeepStrictEqual } from 'node:util';
-import { itemsOf, propertyOf, valuesOf } from '../../../src/api/cel/schema-types.ts';
-import type { JSONSchemaProps as Schema } from '../../../src/api/generated/types.ts';
-import { patchTypes } from '../../../src/api/patch/index.ts';
-import type { KubeObject } from '../../../src/apiserver/object.ts';
+import { itemsOf, propertyOf, valuesOf } from '../../../src/kubernetes/api/cel/schema-types.ts';
+import type { JSONSchemaProps as Schema } from '../../../src/kubernetes/api/generated/types.ts';
+import { patchTypes } from '../../../src/kubernetes/api/patch/index.ts';
+import type { KubeObject } from '../../../src/kubernetes/apiserver/object.ts';
 import type { Call } from '../apiserver/pair.ts';
 
 export interface Outcome {

@@ -1,12 +1,12 @@
 // Seeded request sequences for the differential test of custom resources. Each works in an API group of its own.
 
-import { type SchemaType, schemaType } from '../../../src/api/cel/schema-types.ts';
-import { FieldPath } from '../../../src/api/field-error.ts';
-import type { JSONSchemaProps as Schema } from '../../../src/api/generated/types.ts';
-import { patchTypes } from '../../../src/api/patch/index.ts';
-import { compileRule } from '../../../src/apiserver/crd/rules.ts';
-import { schemaErrors } from '../../../src/apiserver/crd/schema-rules.ts';
-import { pick, type Random } from '../../../src/env/random.ts';
+import { pick, type Random } from '../../../src/base/env/random.ts';
+import { type SchemaType, schemaType } from '../../../src/kubernetes/api/cel/schema-types.ts';
+import { FieldPath } from '../../../src/kubernetes/api/field-error.ts';
+import type { JSONSchemaProps as Schema } from '../../../src/kubernetes/api/generated/types.ts';
+import { patchTypes } from '../../../src/kubernetes/api/patch/index.ts';
+import { compileRule } from '../../../src/kubernetes/apiserver/crd/rules.ts';
+import { schemaErrors } from '../../../src/kubernetes/apiserver/crd/schema-rules.ts';
 import type { Call } from '../apiserver/pair.ts';
 import { type Comparison, definitionOf, definitions } from './comparison.ts';
 import { randomExpression, randomSelf, selfSchema } from './expressions.ts';

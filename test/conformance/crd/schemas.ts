@@ -1,8 +1,8 @@
 // Random CRD schemas, and random values that mostly fit them.
 
-import { itemsOf, schemaType, valuesOf } from '../../../src/api/cel/schema-types.ts';
-import type { JSONSchemaProps as Schema } from '../../../src/api/generated/types.ts';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
+import { itemsOf, schemaType, valuesOf } from '../../../src/kubernetes/api/cel/schema-types.ts';
+import type { JSONSchemaProps as Schema } from '../../../src/kubernetes/api/generated/types.ts';
 
 export const chance = (random: Random, probability: number) => random.next() < probability;
 const rule = (text: string, more = {}) => ({ 'x-kubernetes-validations': [{ rule: text, ...more }] });

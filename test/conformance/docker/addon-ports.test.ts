@@ -1,9 +1,9 @@
 // The ports of add-ons on localhost: ingress-nginx yields its own, and the registry's is announced to tools.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { missing, patiently } from './kubectl.ts';
 import { busybox, runNode, ServeProcess } from './serve-process.ts';
 

@@ -5,12 +5,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { realClock } from '../../../src/base/env/scaled-clock.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { parseFlags } from '../../../src/cli/dispatch.ts';
 import { readServeOptions } from '../../../src/cli/serve-flags.ts';
-import type { DockerSettings } from '../../../src/cri/docker/settings.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { realClock } from '../../../src/env/scaled-clock.ts';
+import type { DockerSettings } from '../../../src/nodes/docker/settings.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { openTerminal } from '../../integration/support/terminal.ts';
 
 export type DockerCluster = Awaited<ReturnType<typeof startDockerCluster>>;

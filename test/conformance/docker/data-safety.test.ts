@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { prune } from '../../../src/cri/docker/testing/prune.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage, publicDirectory } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { prune } from '../../../src/nodes/docker/testing/prune.ts';
+import { noImage, publicDirectory } from '../../../src/nodes/machine/testing/image.ts';
 import { missing } from './kubectl.ts';
 import { pod, RestartableCluster } from './restartable-cluster.ts';
 

@@ -1,9 +1,9 @@
 // Generated Dockerfiles give the configuration, files and history that BuildKit gives, or a message with the cause.
 
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { noEngine, startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { seededRandom } from '../../../src/env/random.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { seededRandom } from '../../../src/base/env/random.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { noEngine, startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { buildWithBuildKit, buildWithDrydock } from './generated/builders.ts';
 import { compareBuilds } from './generated/compare-builds.ts';
 import { generateDockerfile } from './generated/dockerfile.ts';

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { condaProgram } from '../../../src/api/testing/conda.ts';
-import { envFromFiles } from '../../../src/docker/testing/env-from-files.ts';
-import { seededRandom } from '../../../src/env/random.ts';
-import { splitAssignment } from '../../../src/image-builder/words.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { seededRandom } from '../../../src/base/env/random.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { condaProgram } from '../../../src/kubernetes/api/testing/conda.ts';
+import { splitAssignment } from '../../../src/nodes/image-builder/words.ts';
+import { envFromFiles } from '../../../src/tools/docker/testing/env-from-files.ts';
 import { exported, generateEnvFiles } from './generated/env-file.ts';
 import { seedsOf } from './generated/seeds.ts';
 

@@ -2,13 +2,13 @@
 
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { sleep } from '../../../src/base/env/clock.ts';
+import { realClock } from '../../../src/base/env/scaled-clock.ts';
+import { exchangeHttp } from '../../../src/base/lib/http/fetch-client.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
-import { kindLabel, nodeLabel } from '../../../src/cri/docker/client/labels.ts';
-import { noEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { sleep } from '../../../src/env/clock.ts';
-import { realClock } from '../../../src/env/scaled-clock.ts';
-import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { kindLabel, nodeLabel } from '../../../src/nodes/docker/client/labels.ts';
+import { noEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { type DockerCluster, eventually, startDockerCluster, webPod } from './cluster.ts';
 
 skipIf(noEngine).describe('faults of Docker nodes', { timeout: 240_000 }, () => {

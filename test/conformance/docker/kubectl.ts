@@ -2,8 +2,8 @@
 
 import { execFile } from 'node:child_process';
 import { expect, vi } from 'vitest';
-import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
-import { noEngine } from '../../../src/cri/docker/testing/engine.ts';
+import { findKubectl } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { noEngine } from '../../../src/nodes/docker/testing/engine.ts';
 
 const found = findKubectl();
 /** The reason to skip, if there is one. */

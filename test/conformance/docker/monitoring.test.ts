@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { selfSigned } from '../../../src/controllers/certificates/authority.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { selfSigned } from '../../../src/kubernetes/controllers/certificates/authority.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { missing, patiently } from './kubectl.ts';
 import { busybox, enterPod, runNode, ServeProcess } from './serve-process.ts';
 

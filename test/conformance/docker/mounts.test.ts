@@ -15,8 +15,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { DockerSettings } from '../../../src/cri/docker/settings.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import type { DockerSettings } from '../../../src/nodes/docker/settings.ts';
 import { missing } from './kubectl.ts';
 import { pod, podSpec, RestartableCluster } from './restartable-cluster.ts';
 

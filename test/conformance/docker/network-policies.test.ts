@@ -1,9 +1,9 @@
 // NetworkPolicies on two Docker nodes of one engine, through `drydock serve --nodes=2` and the real kubectl.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { NetworkPolicySpec } from '../../../src/api/generated/types.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import type { NetworkPolicySpec } from '../../../src/kubernetes/api/generated/types.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing, patiently } from './kubectl.ts';
 import { busybox, ServeProcess } from './serve-process.ts';
 

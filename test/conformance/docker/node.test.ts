@@ -5,8 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing } from './kubectl.ts';
 import { apiVersionFrom, busybox, containerNames, ServeProcess } from './serve-process.ts';
 

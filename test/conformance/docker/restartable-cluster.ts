@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Headless } from '../../../src/bridge/headless/headless.ts';
-import type { DockerSettings } from '../../../src/cri/docker/settings.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
+import type { Headless } from '../../../src/cli/bridge/headless/headless.ts';
+import type { DockerSettings } from '../../../src/nodes/docker/settings.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { startTwoNodes } from './cluster.ts';
 import { KubectlClient } from './kubectl.ts';
 

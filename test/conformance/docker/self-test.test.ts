@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { contentsOf, finished, type TestUser, testUser } from '../../../src/bridge/up/testing/up-command.ts';
-import { clusterLabel, labelsOf } from '../../../src/cri/docker/client/labels.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { startEngineProxy } from '../../../src/cri/docker/testing/engine-proxy.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { contentsOf, finished, type TestUser, testUser } from '../../../src/cli/bridge/up/testing/up-command.ts';
+import { clusterLabel, labelsOf } from '../../../src/nodes/docker/client/labels.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
+import { startEngineProxy } from '../../../src/nodes/docker/testing/engine-proxy.ts';
 import { KubectlClient, missing, patiently } from './kubectl.ts';
 
 const brokenWebhook = {

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing } from './kubectl.ts';
 import { busybox, containerNames, ServeProcess } from './serve-process.ts';
 

@@ -1,9 +1,9 @@
 // `drydock serve --nodes`: two nodes on one engine, with the real kubectl. The tests build on each other.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { openAuthority } from '../../../src/controllers/certificates/authority.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { openAuthority } from '../../../src/kubernetes/controllers/certificates/authority.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing } from './kubectl.ts';
 import { apiVersionFrom, busybox, containerNames, enterPod, runNode, ServeProcess } from './serve-process.ts';
 

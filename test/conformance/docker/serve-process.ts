@@ -4,7 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestEngine } from '../../../src/cri/docker/testing/engine.ts';
+import type { TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { KubectlClient } from './kubectl.ts';
 
 export const busybox = (command: string, more: object = {}) => ({

@@ -1,7 +1,7 @@
 // Volumes on two Docker nodes of one engine. The tests build on each other.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { missing, patiently } from './kubectl.ts';
 import { pod, podSpec, RestartableCluster } from './restartable-cluster.ts';
 

@@ -1,4 +1,4 @@
-// Stalled streams between the real kubectl and a real engine. src/bridge/gateway/back-pressure.test.ts counts the bytes.
+// Stalled streams between the real kubectl and a real engine. src/cli/bridge/gateway/back-pressure.test.ts counts the bytes.
 
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -7,9 +7,9 @@ import { connect } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing, patiently } from './kubectl.ts';
 import { busybox, ServeProcess } from './serve-process.ts';
 

@@ -1,9 +1,9 @@
 // The terminal's curl and `why URL` in a cluster that has only Docker nodes.
 
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
-import { noEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { noEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { routeTo } from '../../../src/shell/commands/curl/routing.ts';
 import { type DockerCluster, eventually, startDockerCluster, webPod } from './cluster.ts';
 

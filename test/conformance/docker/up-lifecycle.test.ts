@@ -2,9 +2,9 @@
 
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { siteWithoutPage } from '../../../src/bridge/up/testing/up-command.ts';
-import { startTestEngine, type TestEngine } from '../../../src/cri/docker/testing/engine.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { siteWithoutPage } from '../../../src/cli/bridge/up/testing/up-command.ts';
+import { startTestEngine, type TestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { missing } from './kubectl.ts';
 import { busybox } from './serve-process.ts';
 import { UpUser } from './up-process.ts';

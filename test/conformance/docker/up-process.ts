@@ -1,7 +1,7 @@
 // A user of `drydock up`, with the real kubectl pointed at its cluster.
 
 import { expect } from 'vitest';
-import { finished, type TestUser, testUser } from '../../../src/bridge/up/testing/up-command.ts';
+import { finished, type TestUser, testUser } from '../../../src/cli/bridge/up/testing/up-command.ts';
 import { KubectlClient } from './kubectl.ts';
 
 export class UpUser extends KubectlClient {

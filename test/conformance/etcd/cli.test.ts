@@ -6,9 +6,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { systemRandom } from '../../../src/env/system-random.ts';
-import { createEtcdClient } from '../../../src/etcd/client/index.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { systemRandom } from '../../../src/base/env/system-random.ts';
+import { createEtcdClient } from '../../../src/kubernetes/etcd/client/index.ts';
 
 const clock = new ScaledClock();
 let running: ChildProcess | undefined;

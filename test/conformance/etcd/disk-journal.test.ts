@@ -3,14 +3,14 @@
 
 import 'fake-indexeddb/auto';
 import { afterEach, expect, test, vi } from 'vitest';
-import { CorruptLogError, FullDiskError, type Log } from '../../../src/env/disk.ts';
-import type { SegmentFile, SegmentFolder } from '../../../src/env/disk-segments.ts';
-import { Reconnecting } from '../../../src/env/worker/indexeddb-database.ts';
-import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
-import { readDiskImage } from '../../../src/env/worker/indexeddb-image.ts';
-import { IndexedDbLog } from '../../../src/env/worker/indexeddb-log.ts';
-import { detachJournal } from '../../../src/env/worker/journal.ts';
-import { concat } from '../../../src/lib/encoding/bytes.ts';
+import { CorruptLogError, FullDiskError, type Log } from '../../../src/base/env/disk.ts';
+import type { SegmentFile, SegmentFolder } from '../../../src/base/env/disk-segments.ts';
+import { Reconnecting } from '../../../src/base/env/worker/indexeddb-database.ts';
+import { openIndexedDbDisk } from '../../../src/base/env/worker/indexeddb-disk.ts';
+import { readDiskImage } from '../../../src/base/env/worker/indexeddb-image.ts';
+import { IndexedDbLog } from '../../../src/base/env/worker/indexeddb-log.ts';
+import { detachJournal } from '../../../src/base/env/worker/journal.ts';
+import { concat } from '../../../src/base/lib/encoding/bytes.ts';
 import { deletedSuite, diskSuite } from './disk-suite.ts';
 
 class Folder implements SegmentFolder {

@@ -1,7 +1,7 @@
 // Contract tests for every Disk implementation. `open` reopens the same disk, as after a crash.
 
 import { describe, expect, test } from 'vitest';
-import { CorruptLogError, type Disk, type Log, LostDiskError } from '../../../src/env/disk.ts';
+import { CorruptLogError, type Disk, type Log, LostDiskError } from '../../../src/base/env/disk.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const text = (data: Uint8Array | undefined) => data && new TextDecoder().decode(data);

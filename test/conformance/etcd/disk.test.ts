@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { forceCloseDatabase } from 'fake-indexeddb';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { CorruptLogError } from '../../../src/env/disk.ts';
-import { openFileDisk } from '../../../src/env/node/file-disk.ts';
-import { seededRandom } from '../../../src/env/random.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
+import { CorruptLogError } from '../../../src/base/env/disk.ts';
+import { openFileDisk } from '../../../src/base/env/node/file-disk.ts';
+import { seededRandom } from '../../../src/base/env/random.ts';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import { openIndexedDbDisk } from '../../../src/base/env/worker/indexeddb-disk.ts';
 import { deletedSuite, diskSuite, tornSuite } from './disk-suite.ts';
 
 let next = 0;

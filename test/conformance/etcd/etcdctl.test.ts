@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { startEtcdTerminal } from '../../support/etcd-terminal.ts';
 import { hasRealEtcd, type RealEtcd, startRealEtcd } from '../../support/real-etcd.ts';
 import { cases, differences } from './etcdctl-cases.ts';

@@ -1,6 +1,6 @@
 // Gateway cases: paths, methods, content types and malformed bodies. Requests that crash etcd 3.4 (an unknown sort
 // target or alarm action) or make it close the connection (null in a list of messages) are tested only against ours, in
-// src/etcd/server/http.test.ts.
+// src/kubernetes/etcd/server/http.test.ts.
 
 import { b, type ParityCase } from './pair.ts';
 

@@ -2,7 +2,7 @@
 // field, with three members each.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { b, type EtcdPair, type ParityCase, type Shown, startEtcdPair } from './pair.ts';
 

@@ -3,22 +3,22 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type InvitedPage, openInvitedPage } from '../../../src/bridge/testing/invited-page.ts';
+import { LocalNetwork } from '../../../src/base/env/node/local-network.ts';
+import { createNodeEnv } from '../../../src/base/env/node/node-env.ts';
+import { nullDisk } from '../../../src/base/env/null-disk.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import { systemRandom } from '../../../src/base/env/system-random.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { type InvitedPage, openInvitedPage } from '../../../src/cli/bridge/testing/invited-page.ts';
 import { defaultClusterConfig } from '../../../src/cluster/config/config.ts';
 import type { ClusterPlan } from '../../../src/cluster/config/plan.ts';
 import { startExternalEtcd } from '../../../src/cluster/processes/external-etcd.ts';
 import { backupFrom, type EtcdAccess, openTarget } from '../../../src/cluster/storage/etcd/migrate-etcd.ts';
-import { LocalNetwork } from '../../../src/env/node/local-network.ts';
-import { createNodeEnv } from '../../../src/env/node/node-env.ts';
-import { nullDisk } from '../../../src/env/null-disk.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { systemRandom } from '../../../src/env/system-random.ts';
-import { createEtcdClient } from '../../../src/etcd/client/index.ts';
-import { startEtcdMember } from '../../../src/etcd/index.ts';
-import { restoreBackup } from '../../../src/etcd/server/backup.ts';
-import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { createEtcdClient } from '../../../src/kubernetes/etcd/client/index.ts';
+import { startEtcdMember } from '../../../src/kubernetes/etcd/index.ts';
+import { restoreBackup } from '../../../src/kubernetes/etcd/server/backup.ts';
+import { startStandaloneEtcd } from '../../../src/kubernetes/etcd/standalone.ts';
 import { hasRealEtcd, type RealEtcd, startRealEtcd } from '../../support/real-etcd.ts';
 
 skipIf(!hasRealEtcd() && 'etcd is not installed').describe('a real etcd behind the page', () => {

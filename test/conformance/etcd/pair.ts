@@ -1,11 +1,11 @@
 // Sends each call to our etcd and Debian's, and normalizes the responses for comparison. IDs, terms, sizes and hashes
 // become placeholders; generated IDs are numbered in order of appearance.
 
-import { LocalNetwork } from '../../../src/env/node/local-network.ts';
-import { createNodeEnv } from '../../../src/env/node/node-env.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { type RunningEtcdMember, startEtcdMember } from '../../../src/etcd/index.ts';
+import { LocalNetwork } from '../../../src/base/env/node/local-network.ts';
+import { createNodeEnv } from '../../../src/base/env/node/node-env.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import { type RunningEtcdMember, startEtcdMember } from '../../../src/kubernetes/etcd/index.ts';
 import { type RealEtcd, startRealEtcd } from '../../support/real-etcd.ts';
 
 /** One call. "$name" in a body is replaced by a value captured from an earlier response. */

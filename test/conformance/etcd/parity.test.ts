@@ -2,7 +2,7 @@
 // pair.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { clusterCases } from './cluster-cases.ts';
 import { gatewayCases } from './gateway-cases.ts';

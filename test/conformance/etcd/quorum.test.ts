@@ -2,7 +2,7 @@
 // fully or not at all after recovery.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { b, type EtcdPair, type ParityCase, startEtcdPair } from './pair.ts';
 

@@ -1,6 +1,6 @@
 // Random calls with few keys and many options, to find interactions that the listed cases miss.
 
-import type { Random } from '../../../src/env/random.ts';
+import type { Random } from '../../../src/base/env/random.ts';
 import type { ParityCase } from './pair.ts';
 
 const keys = ['a', 'b', 'c', 'ab', 'a\0', 'b/1', 'b/2', 'z', '\xff', '\xff\xff'];

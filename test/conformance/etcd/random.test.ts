@@ -2,9 +2,9 @@
 // name the seed. DRYDOCK_PARITY_SEED sets the first seed, and DRYDOCK_PARITY_SEQUENCES the count.
 
 import { expect } from 'vitest';
-import { seededRandom } from '../../../src/env/random.ts';
-import { firstNewSeed } from '../../../src/lib/testing/new-seeds.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { seededRandom } from '../../../src/base/env/random.ts';
+import { firstNewSeed } from '../../../src/base/lib/testing/new-seeds.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { hasRealEtcd } from '../../support/real-etcd.ts';
 import { type EtcdPair, type ParityCase, type Shown, startEtcdPair } from './pair.ts';
 import { CallMaker } from './random-calls.ts';

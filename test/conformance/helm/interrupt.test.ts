@@ -1,7 +1,7 @@
 // Needs its own process: once a test that shares its modules starts a simulation, time slices no longer pause.
 
 import { expect, test } from 'vitest';
-import { openTerminal } from '../../../src/helm/testing/terminal.ts';
+import { openTerminal } from '../../../src/tools/helm/testing/terminal.ts';
 
 test('a loop lets timers run, and Ctrl-C ends it', async () => {
   const { run, ok, files } = openTerminal({ 'Chart.yaml': 'apiVersion: v2\nname: app\nversion: 1.0.0\n' });

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { findHelm, openTerminal, outputOf, runRealHelm } from '../../../src/helm/testing/terminal.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
+import { findHelm, openTerminal, outputOf, runRealHelm } from '../../../src/tools/helm/testing/terminal.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 vi.setConfig({ testTimeout: 300_000 });

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { findHelm, openTerminal, outputOf, runRealHelm } from '../../../src/helm/testing/terminal.ts';
-import { shellSplit } from '../../../src/lib/shell-commands.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { shellSplit } from '../../../src/base/lib/shell-commands.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findHelm, openTerminal, outputOf, runRealHelm } from '../../../src/tools/helm/testing/terminal.ts';
 
 const helm = findHelm();
 const metadata = (name: string) => `apiVersion: v2\nname: ${name}\nversion: 1.0.0\n`;

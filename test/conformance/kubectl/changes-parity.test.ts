@@ -5,8 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
 import { type KubectlFixture, runReal, startFixture } from './our-kubectl.ts';
 import { type Step, workflowFiles, workflows } from './workflows.ts';
 

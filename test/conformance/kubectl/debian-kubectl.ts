@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectory } from '../../../scripts/lib/browsers.ts';
 import { unpackDebian } from '../../../scripts/lib/unpack-debian.ts';
-import type { Found } from '../../../src/api/testing/conda.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
+import type { Found } from '../../../src/kubernetes/api/testing/conda.ts';
 
 export function findDebianKubectl(): Found {
   const directory = join(cacheDirectory, 'kubectl-1.20');

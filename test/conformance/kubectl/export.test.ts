@@ -3,11 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { createKubeconfig, exportManifests, type KubectlIo, runKubectl } from '../../../src/kubectl/index.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
+import { findKubectl } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { createKubeconfig, exportManifests, type KubectlIo, runKubectl } from '../../../src/tools/kubectl/index.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 import { useKubectl } from './steps.ts';
 

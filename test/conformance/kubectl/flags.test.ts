@@ -2,11 +2,11 @@
 // about it. This finds flags that nothing consults; the parity tests check what they do.
 
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { type FlagSpec, Flags } from '../../../src/command/flags.ts';
-import { examples } from '../../../src/kubectl/help/examples.ts';
-import { createKubeconfig } from '../../../src/kubectl/index.ts';
-import { globalFlags, ignoredGlobalFlags } from '../../../src/kubectl/kube.ts';
-import { allCommands, argumentsOf } from '../../../src/kubectl/testing/all-commands.ts';
+import { type FlagSpec, Flags } from '../../../src/base/command/flags.ts';
+import { examples } from '../../../src/tools/kubectl/help/examples.ts';
+import { createKubeconfig } from '../../../src/tools/kubectl/index.ts';
+import { globalFlags, ignoredGlobalFlags } from '../../../src/tools/kubectl/kube.ts';
+import { allCommands, argumentsOf } from '../../../src/tools/kubectl/testing/all-commands.ts';
 import { type KubectlFixture, startFixture } from './our-kubectl.ts';
 
 const pem = (type: string) => `-----BEGIN ${type}-----\n-----END ${type}-----\n`;

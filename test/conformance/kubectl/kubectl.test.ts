@@ -1,6 +1,6 @@
 // The real kubectl against a fresh control plane over HTTPS: each command's output is upstream's.
 
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
 import { clusterChapters } from './cluster-commands.ts';
 import { objectChapters } from './object-commands.ts';
 import { laterChapters, setChapters } from './set-commands.ts';

@@ -1,7 +1,7 @@
 // Kustomizations for the parity test. Each has app.yaml as its resource, unless it lists its own. A file named `error`
 // holds the part of the message that both programs must print.
 
-import { groupVersion, resources } from '../../../src/api/resources.ts';
+import { groupVersion, resources } from '../../../src/kubernetes/api/resources.ts';
 
 const object = (type: string, metadata: string, body = '') => {
   const [kind, apiVersion = 'v1'] = type.split(' ');

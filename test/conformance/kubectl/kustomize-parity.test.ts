@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
-import { memoryFiles } from '../../../src/files/memory-files.ts';
-import { createKubeconfig, type KubectlIo, runKubectl } from '../../../src/kubectl/index.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { memoryFiles } from '../../../src/base/files/memory-files.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { createKubeconfig, type KubectlIo, runKubectl } from '../../../src/tools/kubectl/index.ts';
 import { sound } from '../apiserver/manifests/sound.ts';
 import { caseFiles } from './kustomize-cases.ts';
 

@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { openListeningPods, talk } from '../support/listening-pods.ts';
 import { findDebianKubectl } from './debian-kubectl.ts';
 import { chapters } from './old-kubectl-commands.ts';

@@ -2,9 +2,9 @@
 // The times in tables and descriptions are the only thing that is masked.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
-import { allCommands } from '../../../src/kubectl/testing/all-commands.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { allCommands } from '../../../src/tools/kubectl/testing/all-commands.ts';
 import { type KubectlFixture, runReal, startFixture } from './our-kubectl.ts';
 
 const found = findKubectl134();

@@ -130,7 +130,7 @@ describe('waiting and watching', () => {
   test('a watch shows rows as they come, and ends with Ctrl-C', async () => {
     const stop = new AbortController();
     const { io, ran } = world.io({ signal: stop.signal });
-    const { runKubectl } = await import('../../../src/kubectl/index.ts');
+    const { runKubectl } = await import('../../../src/tools/kubectl/index.ts');
     const watching = runKubectl('get cm -w --output-watch-events', io);
     while (!ran.out.includes('good')) await new Promise((resolve) => setImmediate(resolve));
     await world.ours('create cm seen --from-literal=a=b');

@@ -5,15 +5,15 @@ import { writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createApiServer } from '../../../src/apiserver/index.ts';
-import type { Env } from '../../../src/env/env.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { Simulation } from '../../../src/env/simulated/simulation.ts';
-import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
-import { TextFiles } from '../../../src/files/testing/text-files.ts';
-import { createKubeconfig, runKubectl } from '../../../src/kubectl/index.ts';
-import { shellSplit } from '../../../src/lib/shell-commands.ts';
+import type { Env } from '../../../src/base/env/env.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { Simulation } from '../../../src/base/env/simulated/simulation.ts';
+import { TextFiles } from '../../../src/base/files/testing/text-files.ts';
+import { shellSplit } from '../../../src/base/lib/shell-commands.ts';
+import { createApiServer } from '../../../src/kubernetes/apiserver/index.ts';
+import { startStandaloneEtcd } from '../../../src/kubernetes/etcd/standalone.ts';
 import type { ShellIo } from '../../../src/shell/command.ts';
+import { createKubeconfig, runKubectl } from '../../../src/tools/kubectl/index.ts';
 
 export interface Ran {
   code: number;

@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { plainCluster } from '../support/plain-cluster.ts';
 
 export interface Step {

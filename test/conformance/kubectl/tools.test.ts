@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findKubectl } from '../../../src/api/testing/real-kubectl.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
 import { openListeningPods, talk } from '../support/listening-pods.ts';
 import { useKubectl } from './steps.ts';
 

@@ -2,10 +2,10 @@
 
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
-import { yamlCases } from '../../../src/api/testing/yaml-cases.ts';
-import { parseDocuments } from '../../../src/kubectl/resource/documents.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { yamlCases } from '../../../src/kubernetes/api/testing/yaml-cases.ts';
+import { parseDocuments } from '../../../src/tools/kubectl/resource/documents.ts';
 
 const kubectl = findKubectl134();
 

@@ -2,10 +2,10 @@
 // test/suites/nodes/behaviours/emulation.txt has the longer cases.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { isStartingSlowly } from '../../../src/api/slow-start.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
+import { isStartingSlowly } from '../../../src/kubernetes/api/slow-start.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { isRunning, type LinuxNode, startLinuxNode } from './linux-node.ts';
 
 const statusOf = (pod: Pod) => pod.status?.containerStatuses?.[0];

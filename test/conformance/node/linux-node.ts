@@ -1,18 +1,18 @@
 // An in-process Linux node, kubelet and API server, for volume tests that inspect containers.
 
 import { expect } from 'vitest';
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { startApiServer } from '../../../src/apiserver/index.ts';
-import { standaloneConfig, adminToken as token } from '../../../src/apiserver/testing/standalone.ts';
-import { configMaps, pods, RestClient, serviceAccounts } from '../../../src/client/index.ts';
-import { createV86Node } from '../../../src/cri/v86/index.ts';
-import { LocalNetwork } from '../../../src/env/node/local-network.ts';
-import { createNodeEnv } from '../../../src/env/node/node-env.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { startStandaloneEtcd } from '../../../src/etcd/standalone.ts';
-import { startKubelet } from '../../../src/kubelet/index.ts';
-import { fetchPublic } from '../../../src/machine/testing/image.ts';
+import { LocalNetwork } from '../../../src/base/env/node/local-network.ts';
+import { createNodeEnv } from '../../../src/base/env/node/node-env.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
+import { startApiServer } from '../../../src/kubernetes/apiserver/index.ts';
+import { standaloneConfig, adminToken as token } from '../../../src/kubernetes/apiserver/testing/standalone.ts';
+import { configMaps, pods, RestClient, serviceAccounts } from '../../../src/kubernetes/client/index.ts';
+import { startStandaloneEtcd } from '../../../src/kubernetes/etcd/standalone.ts';
+import { startKubelet } from '../../../src/kubernetes/kubelet/index.ts';
+import { fetchPublic } from '../../../src/nodes/machine/testing/image.ts';
+import { createV86Node } from '../../../src/nodes/v86/index.ts';
 import { nodePackages } from '../../../src/package-managers/node-packages.ts';
 
 const server = 'http://kube-apiserver:6443';

@@ -1,10 +1,10 @@
 // Conformance: volumes. Named after the official tests. Those that inspect the same files of one pod share a table.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { quantityValue } from '../../../src/api/quantity.ts';
-import { configMaps, namespaces, nodes, pods, secrets } from '../../../src/client/index.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { quantityValue } from '../../../src/kubernetes/api/quantity.ts';
+import { configMaps, namespaces, nodes, pods, secrets } from '../../../src/kubernetes/client/index.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { isRunning, type LinuxNode, startLinuxNode, waits } from './linux-node.ts';
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');

@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openTerminal } from '../../../src/helm/testing/terminal.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { openTerminal } from '../../../src/tools/helm/testing/terminal.ts';
 
 const absent = ['bash', 'curl', 'wget'].find((name) => spawnSync(name, ['--version']).error);
 const requests: string[] = [];

@@ -5,9 +5,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { memoryFiles } from '../../../src/files/memory-files.ts';
-import { createKubeconfig } from '../../../src/kubectl/index.ts';
+import { memoryFiles } from '../../../src/base/files/memory-files.ts';
 import { openShell } from '../../../src/shell/index.ts';
+import { createKubeconfig } from '../../../src/tools/kubectl/index.ts';
 
 const scripts = readFileSync(new URL('../../fixtures/corpus/scripts.txt', import.meta.url), 'utf8')
   .split(/^%%\n/m)

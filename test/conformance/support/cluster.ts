@@ -1,10 +1,10 @@
 // One cluster for a file of conformance tests, spoken to over HTTPS: control plane, controllers, one hollow node.
 
 import { afterAll, beforeAll, expect } from 'vitest';
-import { type Answer, type Call, callOver } from '../../../src/api/testing/call.ts';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
-import type { ServeOptions } from '../../../src/bridge/headless/options.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
+import type { ServeOptions } from '../../../src/cli/bridge/headless/options.ts';
+import { type Answer, type Call, callOver } from '../../../src/kubernetes/api/testing/call.ts';
 import { httpsFetch, type Send } from './https-fetch.ts';
 import { plainCluster } from './plain-cluster.ts';
 

@@ -4,16 +4,16 @@
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { openHttpsGateway } from '../../../src/bridge/gateway/https-gateway.ts';
-import type { Headless } from '../../../src/bridge/headless/headless.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
 import {
   channelStreamType,
   channels,
   decodeFrames,
   encodeFrame,
   type Frame,
-} from '../../../src/lib/http/channel-stream.ts';
+} from '../../../src/base/lib/http/channel-stream.ts';
+import { openHttpsGateway } from '../../../src/cli/bridge/gateway/https-gateway.ts';
+import type { Headless } from '../../../src/cli/bridge/headless/headless.ts';
 
 /** Starts the server, and writes a kubeconfig for it named `listening` in `home`. */
 export async function openListeningPods(cluster: Headless, home: string): Promise<{ close(): Promise<void> }> {

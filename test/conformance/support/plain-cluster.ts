@@ -1,6 +1,6 @@
 // What most conformance tests run against: everything in memory, on a free port, with controllers and one hollow node.
 
-import type { ServeOptions } from '../../../src/bridge/headless/options.ts';
+import type { ServeOptions } from '../../../src/cli/bridge/headless/options.ts';
 
 export const plainCluster: ServeOptions = {
   port: 0,

@@ -1,5 +1,5 @@
 // Runs before each file. A simulation in an earlier file must not change how this one runs programs and Web Crypto.
 
-import { orderCrypto } from '../../../src/env/crypto.ts';
+import { orderCrypto } from '../../../src/base/env/crypto.ts';
 
 orderCrypto(false);

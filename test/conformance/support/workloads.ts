@@ -1,10 +1,10 @@
 // What the workload conformance tests share: small workloads, and waiting for their pods.
 
 import { expect } from 'vitest';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { memoryFiles } from '../../../src/files/memory-files.ts';
-import { createKubeconfig, runKubectl } from '../../../src/kubectl/index.ts';
-import { shellSplit } from '../../../src/lib/shell-commands.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { memoryFiles } from '../../../src/base/files/memory-files.ts';
+import { shellSplit } from '../../../src/base/lib/shell-commands.ts';
+import { createKubeconfig, runKubectl } from '../../../src/tools/kubectl/index.ts';
 import type { Cluster } from './cluster.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind

@@ -1,8 +1,8 @@
 // Command-line parsing for check.ts and mutate.ts. Bad input exits with code 2.
 
 import { type ParseArgsConfig, parseArgs } from 'node:util';
-import { assignments } from '../../../src/assignments/registry.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
+import { assignments } from '../../../src/experiments/assignments/registry.ts';
 
 export function refuse(message: string): never {
   console.error(message);

@@ -5,8 +5,8 @@
 // those stages from N first seeds, and checks that no verdict changes.
 
 import { Tally } from '../../../scripts/lib/tally.ts';
-import type { StageInfo, StageResult } from '../../../src/assignments/protocol.ts';
-import { createRunner } from '../../../src/assignments/runner.ts';
+import type { StageInfo, StageResult } from '../../../src/experiments/assignments/protocol.ts';
+import { createRunner } from '../../../src/experiments/assignments/runner.ts';
 import { orRefuse, positiveInteger, readArguments, refuse, seedsFrom } from './arguments.ts';
 import { programsOf, type ReferenceProgram, readProgram, reasonOf } from './programs.ts';
 

@@ -7,8 +7,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { Tally } from '../../../scripts/lib/tally.ts';
-import { createRunner } from '../../../src/assignments/runner.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
+import { createRunner } from '../../../src/experiments/assignments/runner.ts';
 import { positiveInteger, readArguments, refuse, seedsFrom } from './arguments.ts';
 import { type Mutant, mutantsOf } from './mutants.ts';
 import { pathOf, programsOf, reasonOf } from './programs.ts';

@@ -13,7 +13,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Failure } from '../../../src/assignments/protocol.ts';
+import type { Failure } from '../../../src/experiments/assignments/protocol.ts';
 
 export interface ReferenceProgram {
   /** Such as "wrong/spreads.patch". */

@@ -5,12 +5,12 @@ import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { messageOf } from '../../../src/base/lib/errors.ts';
 import type { Lesson } from '../../../src/lessons/format/format.ts';
 import { readImported } from '../../../src/lessons/format/imported.ts';
 import { loadAvailable } from '../../../src/lessons/killercoda/available.ts';
 import { type Available, requirementsOf } from '../../../src/lessons/killercoda/requirements.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
-import { fetchPublic } from '../../../src/machine/testing/image.ts';
+import { fetchPublic } from '../../../src/nodes/machine/testing/image.ts';
 import { fromFiles } from '../../../src/ui/learn/imports/sources.ts';
 import { describeVerdict, notStarted, type Result, summarize, type Verdict } from './verdict.ts';
 

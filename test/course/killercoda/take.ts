@@ -1,12 +1,12 @@
 // Takes one scenario as a learner who pastes the solution from its text.
 
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { timeoutSignal } from '../../../src/env/clock.ts';
+import { timeoutSignal } from '../../../src/base/env/clock.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
 import type { Lesson } from '../../../src/lessons/format/format.ts';
 import { ScenarioRun, type ScriptHost, type ScriptsView } from '../../../src/lessons/killercoda/run.ts';
 import { loginNode } from '../../../src/lessons/killercoda/scenario.ts';
 import type { ScriptIo, ScriptResult } from '../../../src/lessons/killercoda/scripts.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
 import { startAddonCluster } from '../../integration/support/index.ts';
 import { commandsOf, solutionOf } from './solution.ts';
 import { notStarted, type Verdict } from './verdict.ts';

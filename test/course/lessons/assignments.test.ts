@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { assignments } from '../../../src/assignments/registry.ts';
+import { assignments } from '../../../src/experiments/assignments/registry.ts';
 import { lessonCatalog } from '../../../src/lessons/index.ts';
 
 test('each assignment has a lesson whose tasks are its stages, at most one to a step', async () => {

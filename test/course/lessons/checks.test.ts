@@ -5,11 +5,11 @@ import { checks as etcd } from '../../../lessons/etcd-and-raft/checks.ts';
 import { checks as firstDeployment } from '../../../lessons/first-deployment/checks.ts';
 import { checks as jobs } from '../../../lessons/jobs-and-cronjobs/checks.ts';
 import { checks as rollingUpdates } from '../../../lessons/rolling-updates/checks.ts';
+import type { Intent } from '../../../src/base/env/intent.ts';
+import type { UnplacedEvent } from '../../../src/base/trace/event.ts';
+import { TraceLog } from '../../../src/base/trace/log.ts';
 import type { Cluster } from '../../../src/cluster/cluster.ts';
-import type { Intent } from '../../../src/env/intent.ts';
 import { type Look, lookAt } from '../../../src/lessons/check.ts';
-import type { UnplacedEvent } from '../../../src/trace/event.ts';
-import { TraceLog } from '../../../src/trace/log.ts';
 
 interface Seen {
   objects?: Record<string, unknown>;

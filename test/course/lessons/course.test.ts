@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { maxRowLength } from '../../../src/bridge/classroom/board.ts';
+import { maxRowLength } from '../../../src/cli/bridge/classroom/board.ts';
 import { readReport } from '../../../src/cluster/learner/work-report.ts';
 import { matches } from '../../../src/lessons/course.ts';
 import { bundledCourse } from '../../../src/lessons/courses/bundled.ts';

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
 import { startSimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
 import { runProgram } from '../../../src/cluster/user-code/run-program.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
 
 const lessonFolder = join(import.meta.dirname, '../../../lessons/custom-resources');
 const read = (name: string) => readFileSync(join(lessonFolder, name), 'utf8');

@@ -2,9 +2,9 @@
 
 import { expect } from 'vitest';
 import { loadFolder } from '../../../scripts/lib/lesson-folders.ts';
+import { releaseOnly, skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { filesOf } from '../../../src/lessons/runner/play.ts';
 import { onSimulatedCluster, smallConfig } from '../../../src/lessons/testing/simulated.ts';
-import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 
 skipIf(releaseOnly).test('the controller with both fixes survives two faults', { timeout: 1_800_000 }, async () => {
   const { lesson } = await loadFolder('testing-controllers');

@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
+import { messageOf } from '../../../src/base/lib/errors.ts';
 import type { Lesson } from '../../../src/lessons/format/format.ts';
 import { stepLinks } from '../../../src/lessons/render/step-links.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { InViewCheck } from './in-view/check.ts';
 import { Learner } from './learner.ts';

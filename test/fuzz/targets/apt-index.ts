@@ -1,7 +1,7 @@
 // Debian's Packages index, with the dependency resolver and the check of sizes.
 
 import assert from 'node:assert';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
 import { checkSizes, totalSize } from '../../../src/package-managers/apt/archive.ts';
 import { PackageIndex } from '../../../src/package-managers/apt/deb.ts';
 import { resolve } from '../../../src/package-managers/apt/install.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert';
 import { createCleartextMessage, generateKey, sign } from 'openpgp';
-import { randomInt } from '../../../src/env/random.ts';
+import { randomInt } from '../../../src/base/env/random.ts';
 import { indexHash } from '../../../src/package-managers/apt/release.ts';
 import { mutateText } from '../mutate.ts';
 import type { FuzzTarget } from '../target.ts';

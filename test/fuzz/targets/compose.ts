@@ -1,10 +1,10 @@
 // Loads generated Compose projects with one damaged file, and prints those that load.
 
 import assert from 'node:assert/strict';
-import { parseAllDocuments } from '../../../src/api/serializer/yaml-parser.ts';
-import { projectYaml } from '../../../src/compose/commands/config.ts';
-import { loadFiles } from '../../../src/compose/testing/load-files.ts';
-import { pick } from '../../../src/env/random.ts';
+import { pick } from '../../../src/base/env/random.ts';
+import { parseAllDocuments } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { projectYaml } from '../../../src/tools/compose/commands/config.ts';
+import { loadFiles } from '../../../src/tools/compose/testing/load-files.ts';
 import { generateProject } from '../../conformance/compose/generator/project.ts';
 import { mutateText } from '../mutate.ts';
 import type { FuzzTarget } from '../target.ts';

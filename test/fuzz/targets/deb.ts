@@ -2,9 +2,15 @@
 
 import assert from 'node:assert';
 import { gzipSync } from 'node:zlib';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
-import { type Bytes, directoryEntry, type Entry, fileEntry, packEntries } from '../../../src/image-store/file-tree.ts';
-import { toBytes } from '../../../src/lib/encoding/bytes.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
+import { toBytes } from '../../../src/base/lib/encoding/bytes.ts';
+import {
+  type Bytes,
+  directoryEntry,
+  type Entry,
+  fileEntry,
+  packEntries,
+} from '../../../src/nodes/image-store/file-tree.ts';
 import { linkEntry } from '../../../src/package-managers/apt/configure.ts';
 import { fitIntoLayer } from '../../../src/package-managers/apt/fit.ts';
 import { UnpackBudget } from '../../../src/package-managers/apt/limits.ts';

@@ -1,11 +1,11 @@
 // The Dockerfile parser and variable expansion, through a build in which RUN does nothing.
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Dockerfile variables
 
-import { buildWarnings } from '../../../src/image-builder/checks.ts';
-import { parseDockerfile } from '../../../src/image-builder/dockerfile.ts';
-import { inputsOf } from '../../../src/image-builder/inputs.ts';
-import { buildInMemory } from '../../../src/image-builder/testing/memory-build.ts';
-import { plainLines } from '../../../src/lib/encoding/text.ts';
+import { plainLines } from '../../../src/base/lib/encoding/text.ts';
+import { buildWarnings } from '../../../src/nodes/image-builder/checks.ts';
+import { parseDockerfile } from '../../../src/nodes/image-builder/dockerfile.ts';
+import { inputsOf } from '../../../src/nodes/image-builder/inputs.ts';
+import { buildInMemory } from '../../../src/nodes/image-builder/testing/memory-build.ts';
 import { generateDockerfile } from '../../conformance/docker/generated/dockerfile.ts';
 import { contextFiles } from '../../conformance/docker/generated/dockerfile-instructions.ts';
 import { mutateText } from '../mutate.ts';

@@ -1,6 +1,6 @@
 // Loads a Compose project whose .env, which its services also name in env_file, is damaged.
 
-import { loadFiles } from '../../../src/compose/testing/load-files.ts';
+import { loadFiles } from '../../../src/tools/compose/testing/load-files.ts';
 import { Choices } from '../../conformance/compose/generator/choices.ts';
 import { envFile } from '../../conformance/compose/generator/env-file.ts';
 import { mutateText } from '../mutate.ts';

@@ -1,6 +1,6 @@
 // A registry's listing of one package, from its text to the lock file that the shortcut writes.
 
-import { pick } from '../../../src/env/random.ts';
+import { pick } from '../../../src/base/env/random.ts';
 import { installProject } from '../../../src/package-managers/npm/install-resolved.ts';
 import { packumentOf, parsePackument } from '../../../src/package-managers/npm/registry.ts';
 import { mutateJson } from '../mutate-json.ts';

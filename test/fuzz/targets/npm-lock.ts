@@ -1,6 +1,6 @@
 // package.json, package-lock.json and the report about node_modules, as `npm install` and `npm ci` read them.
 
-import { pick } from '../../../src/env/random.ts';
+import { pick } from '../../../src/base/env/random.ts';
 import { installLocked } from '../../../src/package-managers/npm/install.ts';
 import { installProject } from '../../../src/package-managers/npm/install-resolved.ts';
 import { formatLockFile } from '../../../src/package-managers/npm/lock-writer.ts';

@@ -1,9 +1,9 @@
 // A package's tarball: its compression, its tar headers, its paths and its package.json.
 
 import { gzipSync } from 'node:zlib';
-import { pick, type Random } from '../../../src/env/random.ts';
-import { type Bytes, type Entry, fileEntry, packEntries } from '../../../src/image-store/file-tree.ts';
-import { toBytes } from '../../../src/lib/encoding/bytes.ts';
+import { pick, type Random } from '../../../src/base/env/random.ts';
+import { toBytes } from '../../../src/base/lib/encoding/bytes.ts';
+import { type Bytes, type Entry, fileEntry, packEntries } from '../../../src/nodes/image-store/file-tree.ts';
 import { installLocked } from '../../../src/package-managers/npm/install.ts';
 import { Unpacker } from '../../../src/package-managers/npm/unpacker.ts';
 import { mutateBytes, mutateText } from '../mutate.ts';

@@ -1,8 +1,8 @@
 // A project's page in a Python index, as HTML (PEP 503) or JSON (PEP 691).
 
 import assert from 'node:assert';
-import { pick, type Random } from '../../../src/env/random.ts';
-import { packageRefusal } from '../../../src/lib/http/package-registries.ts';
+import { pick, type Random } from '../../../src/base/env/random.ts';
+import { packageRefusal } from '../../../src/base/lib/http/package-registries.ts';
 import { isUsableWheel, parseProjectPage, versionOf } from '../../../src/package-managers/pip-index/files.ts';
 import { mutateText } from '../mutate.ts';
 import type { FuzzTarget } from '../target.ts';

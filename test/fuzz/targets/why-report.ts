@@ -1,7 +1,7 @@
 // Writes the report on a pod whose log, settings and Events have damaged text and a Secret's value in several encodings.
 
 import assert from 'node:assert';
-import { randomInt } from '../../../src/env/random.ts';
+import { randomInt } from '../../../src/base/env/random.ts';
 import { keyOf } from '../../../src/explain/cluster-reader.ts';
 import { base64Of } from '../../../src/explain/masking/encodings.ts';
 import { objectReport } from '../../../src/explain/report/report.ts';

@@ -1,9 +1,9 @@
 // The shared YAML parser, and the ways in which its readers expand and print a document.
 
-import { parseAllDocuments } from '../../../src/api/serializer/yaml-parser.ts';
-import { parseYaml } from '../../../src/api/serializer/yaml-text.ts';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
-import { toYaml } from '../../../src/lib/encoding/yaml.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
+import { toYaml } from '../../../src/base/lib/encoding/yaml.ts';
+import { parseAllDocuments } from '../../../src/kubernetes/api/serializer/yaml-parser.ts';
+import { parseYaml } from '../../../src/kubernetes/api/serializer/yaml-text.ts';
 import { mutateText } from '../mutate.ts';
 import type { FuzzTarget } from '../target.ts';
 

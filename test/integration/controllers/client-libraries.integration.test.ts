@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { findPython, startProgram, startTestCluster } from './harness.ts';
 
 const website = (path: string) => join(import.meta.dirname, 'website', path);

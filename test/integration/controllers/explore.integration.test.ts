@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import { findControllerManager } from '../../../src/api/testing/real-apiserver.ts';
-import { openCommandPool } from '../../../src/bridge/explore/command-pool.ts';
-import { localFiles } from '../../../src/bridge/files/local-files.ts';
-import { type FaultKind, kindOf } from '../../../src/explore/faults.ts';
-import type { ExploreRequest } from '../../../src/explore/flags.ts';
-import { readScenario } from '../../../src/explore/input.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { limits } from '../../../src/whatif/input/limits.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { openCommandPool } from '../../../src/cli/bridge/explore/command-pool.ts';
+import { localFiles } from '../../../src/cli/bridge/files/local-files.ts';
+import { type FaultKind, kindOf } from '../../../src/experiments/explore/faults.ts';
+import type { ExploreRequest } from '../../../src/experiments/explore/flags.ts';
+import { readScenario } from '../../../src/experiments/explore/input.ts';
+import { limits } from '../../../src/experiments/whatif/input/limits.ts';
+import { findControllerManager } from '../../../src/kubernetes/api/testing/real-apiserver.ts';
 import { findPython } from './harness.ts';
 
 vi.setConfig({ testTimeout: 300_000 });

@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
-import { condaProgram } from '../../../src/api/testing/conda.ts';
-import { startCluster } from '../../../src/bridge/library/index.ts';
+import { startCluster } from '../../../src/cli/bridge/library/index.ts';
+import { condaProgram } from '../../../src/kubernetes/api/testing/conda.ts';
 import type { ClusterOptions } from '../../../types/cluster.d.ts';
 
 /** With its Kubernetes client. Python verifies certificates more strictly from 3.13. */

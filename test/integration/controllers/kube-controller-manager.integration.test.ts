@@ -1,8 +1,8 @@
 // Upstream's Deployment and ReplicaSet controllers in place of ours, beside our garbage collector, scheduler and kubelets.
 
 import { expect } from 'vitest';
-import { findControllerManager } from '../../../src/api/testing/real-apiserver.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { findControllerManager } from '../../../src/kubernetes/api/testing/real-apiserver.ts';
 import { startProgram, startTestCluster } from './harness.ts';
 
 const { path = '', missing } = findControllerManager();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../src/api/generated/types.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
 import { startAddonCluster } from '../support/index.ts';
 import { image, serverPod, testServers } from './programs.ts';
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { textResponse } from '../../../src/lib/http/message.ts';
-import { serveHttp } from '../../../src/lib/http/server.ts';
-import { acceptTls } from '../../../src/lib/tls/index.ts';
-import { issueCertificate } from '../../../src/lib/tls/testing/certificates.ts';
+import { textResponse } from '../../../src/base/lib/http/message.ts';
+import { serveHttp } from '../../../src/base/lib/http/server.ts';
+import { acceptTls } from '../../../src/base/lib/tls/index.ts';
+import { issueCertificate } from '../../../src/base/lib/tls/testing/certificates.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { serverPod, testServers } from './programs.ts';
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Pod, Service } from '../../../src/api/generated/types.ts';
-import { sleep } from '../../../src/env/clock.ts';
-import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
-import type { ConnectionInfo, Duplex } from '../../../src/lib/socket.ts';
+import { sleep } from '../../../src/base/env/clock.ts';
+import { openChannelConnection } from '../../../src/base/lib/http/channel-connection.ts';
+import type { ConnectionInfo, Duplex } from '../../../src/base/lib/socket.ts';
+import type { Pod, Service } from '../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { image, serverPod, testServers } from './programs.ts';
 

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { manifests } from '../../../src/addons/prometheus/kube-state-metrics/manifests.ts';
-import type { Deployment } from '../../../src/api/generated/types.ts';
+import type { Deployment } from '../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;

@@ -1,11 +1,11 @@
 // A small web server as a hosted program, whose ContainerHost the tests can use.
 
 import type { Addon, Program } from '../../../src/addons/addon.ts';
-import type { ContainerHost } from '../../../src/cri/hosted-container.ts';
-import { sleep } from '../../../src/env/clock.ts';
-import { readText } from '../../../src/lib/http/body.ts';
-import { pathOf, queryOf, textResponse } from '../../../src/lib/http/message.ts';
-import { serveHttp } from '../../../src/lib/http/server.ts';
+import { sleep } from '../../../src/base/env/clock.ts';
+import { readText } from '../../../src/base/lib/http/body.ts';
+import { pathOf, queryOf, textResponse } from '../../../src/base/lib/http/message.ts';
+import { serveHttp } from '../../../src/base/lib/http/server.ts';
+import type { ContainerHost } from '../../../src/kubernetes/cri/hosted-container.ts';
 
 export const image = 'example.test/server';
 

@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { root } from '../../../scripts/lib/run.mjs';
-import { openSite, type Site } from '../../../src/bridge/site/site.ts';
-import { fullOnly, releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { fullOnly, releaseOnly, skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { openSite, type Site } from '../../../src/cli/bridge/site/site.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { tarballUrl } from '../../../src/package-managers/npm/registry.ts';
 import {
   sha256,

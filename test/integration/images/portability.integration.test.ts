@@ -1,9 +1,9 @@
 // What works on Linux nodes but fails on a real cluster keeps working, with a warning.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { portabilityReason } from '../../../src/api/portability.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { portabilityReason } from '../../../src/kubernetes/api/portability.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 const mount = (name: string, mountPath: string, readOnly = false) => ({ name, mountPath, readOnly });

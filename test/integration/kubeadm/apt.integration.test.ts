@@ -3,11 +3,11 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { root } from '../../../scripts/lib/run.mjs';
-import { openSite, type Site } from '../../../src/bridge/site/site.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import { openSite, type Site } from '../../../src/cli/bridge/site/site.ts';
 import { imageWorkspace } from '../../../src/cli/course/testing/images.ts';
 import { writeFiles } from '../../../src/cli/course/testing/workspace.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { publishDebian, trustTestKey } from '../../../src/package-managers/testing/debian.ts';
 import { startRegistry, type TestRegistry } from '../../../src/package-managers/testing/registry.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';

@@ -1,8 +1,8 @@
 // The audit log of a kubeadm-style cluster, on the node: where it is written, its rotation and its limits.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { releaseOnly, skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { kubeadmConfig } from '../../../src/cluster/config/config.ts';
-import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';

@@ -1,12 +1,12 @@
 // Encryption at rest on a kubeadm-style cluster, in simulation: the procedures, and that no data is lost.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Secret } from '../../../src/api/generated/types.ts';
-import { keyRingBlob } from '../../../src/apiserver/encryption/rules.ts';
-import { fetchAt } from '../../../src/client/rest/at-revision.ts';
+import type { Disk } from '../../../src/base/env/disk.ts';
+import { toBytes } from '../../../src/base/lib/encoding/bytes.ts';
 import { kubeadmConfig } from '../../../src/cluster/config/config.ts';
-import type { Disk } from '../../../src/env/disk.ts';
-import { toBytes } from '../../../src/lib/encoding/bytes.ts';
+import type { Secret } from '../../../src/kubernetes/api/generated/types.ts';
+import { keyRingBlob } from '../../../src/kubernetes/apiserver/encryption/rules.ts';
+import { fetchAt } from '../../../src/kubernetes/client/rest/at-revision.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubeadmConfig } from '../../../src/cluster/config/config.ts';
-import { readyPodPath } from '../../../src/proxy/endpoint-sync.ts';
+import { readyPodPath } from '../../../src/kubernetes/proxy/endpoint-sync.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;

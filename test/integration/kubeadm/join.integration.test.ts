@@ -2,8 +2,8 @@
 
 import { createDecipheriv } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Secret } from '../../../src/api/generated/types.ts';
 import { kubeadmConfig } from '../../../src/cluster/config/config.ts';
+import type { Secret } from '../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 import { tierNodes } from '../support/tier.ts';
 

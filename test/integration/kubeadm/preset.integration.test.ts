@@ -1,9 +1,9 @@
 // Breaks and repairs the static pods of kubeadm-style clusters, in simulation.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Lease, Pod } from '../../../src/api/generated/types.ts';
+import { History } from '../../../src/base/trace/history.ts';
 import { components, kubeadmConfig } from '../../../src/cluster/config/config.ts';
-import { History } from '../../../src/trace/history.ts';
+import type { Lease, Pod } from '../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 let c: AddonCluster;

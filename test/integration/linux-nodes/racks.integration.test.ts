@@ -1,13 +1,13 @@
 // Racks and their router as Linux nodes see them, without a pod network; and their faults on hollow nodes.
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Node } from '../../../src/api/generated/types.ts';
-import { isReady } from '../../../src/api/helpers/readiness.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { type ClusterConfig, kubeadmConfig, racksConfig } from '../../../src/cluster/config/config.ts';
+import type { Node } from '../../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../../src/kubernetes/api/helpers/readiness.ts';
 import { parseActions } from '../../../src/lessons/format/actions.ts';
 import { type Player, play } from '../../../src/lessons/runner/play.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 skipIf(noImage).describe('on Linux nodes', { timeout: 120_000 }, () => {

@@ -1,9 +1,9 @@
 // Volumes of the StorageClass `shared`: on hollow nodes, and with real programs on two Linux nodes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Node, PersistentVolumeClaim } from '../../../src/api/generated/types.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
+import type { Node, PersistentVolumeClaim } from '../../../src/kubernetes/api/generated/types.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { why } from '../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 

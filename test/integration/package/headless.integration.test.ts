@@ -8,12 +8,12 @@ import { marked } from 'marked';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { packHeadless } from '../../../scripts/lib/headless-package.mjs';
 import { bin, npmInstall, root } from '../../../scripts/lib/run.mjs';
+import { needsPosix } from '../../../src/base/lib/testing/posix.ts';
+import { version } from '../../../src/base/lib/version.ts';
 import { writeFiles } from '../../../src/cli/course/testing/workspace.ts';
-import { exampleFiles, exampleToken } from '../../../src/explore/testing/manual-example.ts';
-import { needsPosix } from '../../../src/lib/testing/posix.ts';
-import { version } from '../../../src/lib/version.ts';
-import { manifestText } from '../../../src/whatif/testing/files.ts';
-import { deployment, service } from '../../../src/whatif/testing/scenarios.ts';
+import { exampleFiles, exampleToken } from '../../../src/experiments/explore/testing/manual-example.ts';
+import { manifestText } from '../../../src/experiments/whatif/testing/files.ts';
+import { deployment, service } from '../../../src/experiments/whatif/testing/scenarios.ts';
 import { programsOf } from '../../course/assignments/programs.ts';
 
 const timeout = 240_000;

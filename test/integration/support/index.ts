@@ -2,21 +2,21 @@
 // ADDON_NODES overrides a suite's choice.
 
 import type { Addon } from '../../../src/addons/addon.ts';
-import type { Node } from '../../../src/api/generated/types.ts';
-import { isReady } from '../../../src/api/helpers/readiness.ts';
+import { sleep } from '../../../src/base/env/clock.ts';
+import type { FetchFile } from '../../../src/base/env/download.ts';
+import { createMemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import { openChannelConnection } from '../../../src/base/lib/http/channel-connection.ts';
+import { exchangeHttp } from '../../../src/base/lib/http/fetch-client.ts';
+import { poll } from '../../../src/base/lib/testing/poll.ts';
 import { allNodes, type ClusterConfig, defaultClusterConfig, workerNodes } from '../../../src/cluster/config/config.ts';
 import type { ClusterPki } from '../../../src/cluster/config/pki.ts';
 import { type InProcessCluster, startSimulatedCluster } from '../../../src/cluster/in-process/in-process-cluster.ts';
 import type { OpenDisk } from '../../../src/cluster/in-process/thread-host.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
 import { hollowMachine, nodeProcess } from '../../../src/cluster/processes/node.ts';
-import { sleep } from '../../../src/env/clock.ts';
-import type { FetchFile } from '../../../src/env/download.ts';
-import { createMemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { openChannelConnection } from '../../../src/lib/http/channel-connection.ts';
-import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
-import { poll } from '../../../src/lib/testing/poll.ts';
-import { fetchPublic } from '../../../src/machine/testing/image.ts';
+import type { Node } from '../../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../../src/kubernetes/api/helpers/readiness.ts';
+import { fetchPublic } from '../../../src/nodes/machine/testing/image.ts';
 import { openTerminal } from './terminal.ts';
 import { realTime, type Time, virtualTime } from './time.ts';
 

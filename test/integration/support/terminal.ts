@@ -1,11 +1,11 @@
 // The page's shell for tests. Variables, files, jobs and forwarded ports persist between lines.
 
+import type { Clock } from '../../../src/base/env/clock.ts';
+import { TextFiles } from '../../../src/base/files/testing/text-files.ts';
 import type { Cluster } from '../../../src/cluster/cluster.ts';
-import type { Clock } from '../../../src/env/clock.ts';
-import { TextFiles } from '../../../src/files/testing/text-files.ts';
-import { createKubeconfig } from '../../../src/kubectl/kubeconfig.ts';
 import type { ShellIo } from '../../../src/shell/command.ts';
 import { Shell } from '../../../src/shell/shell.ts';
+import { createKubeconfig } from '../../../src/tools/kubectl/kubeconfig.ts';
 
 const text = (data: string | Uint8Array) => (typeof data === 'string' ? data : new TextDecoder().decode(data));
 

@@ -1,6 +1,6 @@
 // For suites that run on Linux nodes in the release tier, and on hollow nodes otherwise. ADDON_NODES overrides this.
 
-import { releaseOnly } from '../../../src/lib/testing/skip.ts';
+import { releaseOnly } from '../../../src/base/lib/testing/skip.ts';
 
 const isLinux = process.env.ADDON_NODES ? process.env.ADDON_NODES === 'linux' : !releaseOnly;
 

@@ -1,7 +1,7 @@
 // Lets a test await the same calls in virtual and in real time.
 
-import type { Clock } from '../../../src/env/clock.ts';
-import type { Simulation } from '../../../src/env/simulated/simulation.ts';
+import type { Clock } from '../../../src/base/env/clock.ts';
+import type { Simulation } from '../../../src/base/env/simulated/simulation.ts';
 
 export interface Time {
   clock: Clock;

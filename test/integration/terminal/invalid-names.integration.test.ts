@@ -1,10 +1,10 @@
 // Destructive operations with missing, empty and path-like names: each one fails, and nothing changes.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { configMaps, RestClient } from '../../../src/client/index.ts';
 import { kubeadmConfig } from '../../../src/cluster/config/config.ts';
 import { type ContextOptions, contextFor } from '../../../src/cluster/user-code/context.ts';
 import { Kinds } from '../../../src/cluster/user-code/kinds.ts';
+import { configMaps, RestClient } from '../../../src/kubernetes/client/index.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 300_000 });

@@ -2,11 +2,11 @@
 // in rack-a, and `far` is on node-3 in rack-b.
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { racksConfig } from '../../../src/cluster/config/config.ts';
 import { connectNode } from '../../../src/cluster/node-client.ts';
 import type { Hop, PacketHeader, PacketPath } from '../../../src/explain/packet-path/model.ts';
-import { skipIf } from '../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../src/machine/testing/image.ts';
+import { noImage } from '../../../src/nodes/machine/testing/image.ts';
 import { runOn } from '../addons/flannel/support.ts';
 import { type AddonCluster, startAddonCluster } from '../support/index.ts';
 

@@ -7,10 +7,10 @@ import { AppsV1Api, KubeConfig, loadYaml, type V1Deployment } from '@kubernetes/
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { sha256 } from '../../../scripts/build-node-image/context.mjs';
 import { cloneWithChanges } from '../../../scripts/test/git.ts';
+import { releaseOnly, skipIf } from '../../../src/base/lib/testing/skip.ts';
 import { exampleCourse } from '../../../src/cli/course/example.ts';
 import { courseOfPage } from '../../../src/cli/course/page-files.ts';
 import { writeFiles } from '../../../src/cli/course/testing/workspace.ts';
-import { releaseOnly, skipIf } from '../../../src/lib/testing/skip.ts';
 import { programsOf } from '../../course/assignments/programs.ts';
 import { packBuilt } from '../../support/pack.mjs';
 import { hostPath, missingPrerequisite, Windows } from './wine.ts';

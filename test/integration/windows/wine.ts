@@ -6,7 +6,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join, win32 } from 'node:path';
 import { vi } from 'vitest';
-import { condaProgram } from '../../../src/api/testing/conda.ts';
+import { condaProgram } from '../../../src/kubernetes/api/testing/conda.ts';
 
 const user = 'Zoé Müller';
 const linker = 'x86_64-w64-mingw32-ld';

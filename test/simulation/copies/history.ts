@@ -1,8 +1,8 @@
 // Generates what a learner does to a control plane: kubeadm, etcdctl, manifest edits and faults. Any step may fail, as
 // it would for them.
 
+import { type Random, randomInt } from '../../../src/base/env/random.ts';
 import { controlPlaneNodes } from '../../../src/cluster/config/config.ts';
-import { type Random, randomInt } from '../../../src/env/random.ts';
 import type { AddonCluster } from '../../integration/support/index.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';

@@ -1,8 +1,8 @@
 // What a learner can read in a cluster that has just booted, and what they can recover.
 
+import { messageOf } from '../../../src/base/lib/errors.ts';
 import { controlPlaneNodes } from '../../../src/cluster/config/config.ts';
-import type { MemberInspection } from '../../../src/etcd/server/inspect.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import type { MemberInspection } from '../../../src/kubernetes/etcd/server/inspect.ts';
 import type { AddonCluster } from '../../integration/support/index.ts';
 
 /** Cluster ms in which the static pods start and etcd elects a leader, if they can. */

@@ -1,6 +1,10 @@
 // A simulated kubeadm-style cluster as a sandbox. Its disks are in memory, because IndexedDB would make the simulation
 // nondeterministic. They pass through a fake IndexedDB, by way of the Disk interface, whenever the sandbox is copied.
 
+import type { Disk } from '../../../src/base/env/disk.ts';
+import { createMemoryDisks, type MemoryDisks } from '../../../src/base/env/simulated/memory-disk.ts';
+import { openIndexedDbDisk } from '../../../src/base/env/worker/indexeddb-disk.ts';
+import { checksum } from '../../../src/base/lib/encoding/checksum.ts';
 import type { WorkerCluster } from '../../../src/cluster/browser/worker-cluster.ts';
 import { type ClusterConfig, controlPlaneNodes, processes } from '../../../src/cluster/config/config.ts';
 import type { Sandbox } from '../../../src/cluster/sandbox/kinds.ts';
@@ -12,10 +16,6 @@ import { exportSandbox } from '../../../src/cluster/storage/sandbox-file/export.
 import { createSandbox, duplicateSandbox, importSandbox } from '../../../src/cluster/storage/sandbox-file/import.ts';
 import { running } from '../../../src/cluster/storage/sandboxes/access.ts';
 import { stubBrowser } from '../../../src/cluster/storage/testing/browser.ts';
-import type { Disk } from '../../../src/env/disk.ts';
-import { createMemoryDisks, type MemoryDisks } from '../../../src/env/simulated/memory-disk.ts';
-import { openIndexedDbDisk } from '../../../src/env/worker/indexeddb-disk.ts';
-import { checksum } from '../../../src/lib/encoding/checksum.ts';
 import { type AddonCluster, startHollow } from '../../integration/support/index.ts';
 
 const copiers = {

@@ -1,7 +1,7 @@
 // Random faults for the built-in controllers' writes and watches. Writes to Leases are spared.
 
-import type { FaultPolicy, Incarnation, WriteFault } from '../../../src/assignments/simulation/wire.ts';
-import { pick, type Random } from '../../../src/env/random.ts';
+import { pick, type Random } from '../../../src/base/env/random.ts';
+import type { FaultPolicy, Incarnation, WriteFault } from '../../../src/experiments/assignments/simulation/wire.ts';
 
 const writeFaults = ['error', 'lostResponse', 'delay', 'conflict'] as const;
 const watchFaults = ['stalledWatch', 'stalledWatch', 'repeatedEvent', 'brokenWatch', 'expiredWatch'] as const;

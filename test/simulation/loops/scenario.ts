@@ -1,11 +1,11 @@
 // The type of a controller scenario, and shared helpers.
 
-import type { Pod, PodSpec } from '../../../src/api/generated/types.ts';
-import { type KubernetesObject, pods, type Resource, type RestClient } from '../../../src/client/index.ts';
+import type { Random } from '../../../src/base/env/random.ts';
+import type { Simulation } from '../../../src/base/env/simulated/simulation.ts';
 import type { Mirror } from '../../../src/cluster/in-process/mirror.ts';
-import { isPodReady } from '../../../src/controllers/shared/pods.ts';
-import type { Random } from '../../../src/env/random.ts';
-import type { Simulation } from '../../../src/env/simulated/simulation.ts';
+import type { Pod, PodSpec } from '../../../src/kubernetes/api/generated/types.ts';
+import { type KubernetesObject, pods, type Resource, type RestClient } from '../../../src/kubernetes/client/index.ts';
+import { isPodReady } from '../../../src/kubernetes/controllers/shared/pods.ts';
 
 export interface Stage {
   simulation: Simulation;

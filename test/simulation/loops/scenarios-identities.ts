@@ -1,6 +1,7 @@
 // Scenarios for pods with identities: StatefulSet ordinals and their volumes, DaemonSet pods and Job indexes.
 
-import type { Pod } from '../../../src/api/generated/types.ts';
+import { pick, randomInt } from '../../../src/base/env/random.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
 import {
   daemonSets,
   deployments,
@@ -11,8 +12,7 @@ import {
   pods,
   statefulSets,
   volumeAttachments,
-} from '../../../src/client/index.ts';
-import { pick, randomInt } from '../../../src/env/random.ts';
+} from '../../../src/kubernetes/client/index.ts';
 import {
   change,
   describePods,

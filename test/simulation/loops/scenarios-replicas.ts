@@ -1,7 +1,8 @@
 // Scenarios for Deployments and ReplicaSets: a rolling update within maxSurge and maxUnavailable, evictions under a
 // PodDisruptionBudget, and cascading deletion.
 
-import type { ApiError } from '../../../src/api/status.ts';
+import { pick, randomInt } from '../../../src/base/env/random.ts';
+import type { ApiError } from '../../../src/kubernetes/api/status.ts';
 import {
   deployments,
   endpointSlices,
@@ -9,8 +10,7 @@ import {
   pods,
   replicaSets,
   services,
-} from '../../../src/client/index.ts';
-import { pick, randomInt } from '../../../src/env/random.ts';
+} from '../../../src/kubernetes/client/index.ts';
 import {
   change,
   describePods,

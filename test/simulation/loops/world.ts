@@ -5,13 +5,19 @@
 // hold at every revision. Once the faults stop, the state must converge to the expected one and writes must cease.
 
 import { isDeepStrictEqual } from 'node:util';
-import { playNodes } from '../../../src/assignments/simulation/nodes.ts';
-import { managerToken, type Server, startServer, url, withTrace } from '../../../src/assignments/simulation/server.ts';
-import { type Incarnation, Wire } from '../../../src/assignments/simulation/wire.ts';
-import { nodes } from '../../../src/client/index.ts';
-import { startControllerManager } from '../../../src/controllers/index.ts';
-import { pick, randomInt, seededRandom } from '../../../src/env/random.ts';
-import type { Simulation } from '../../../src/env/simulated/simulation.ts';
+import { pick, randomInt, seededRandom } from '../../../src/base/env/random.ts';
+import type { Simulation } from '../../../src/base/env/simulated/simulation.ts';
+import { playNodes } from '../../../src/experiments/assignments/simulation/nodes.ts';
+import {
+  managerToken,
+  type Server,
+  startServer,
+  url,
+  withTrace,
+} from '../../../src/experiments/assignments/simulation/server.ts';
+import { type Incarnation, Wire } from '../../../src/experiments/assignments/simulation/wire.ts';
+import { nodes } from '../../../src/kubernetes/client/index.ts';
+import { startControllerManager } from '../../../src/kubernetes/controllers/index.ts';
 import { RandomFaults } from './faults.ts';
 import { type Scenario, type Stage, times } from './scenario.ts';
 import { completions, daemons, disks, ordinals } from './scenarios-identities.ts';

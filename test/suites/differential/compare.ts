@@ -2,7 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { type Headless, startHeadless } from '../../../src/bridge/headless/headless.ts';
+import { type Headless, startHeadless } from '../../../src/cli/bridge/headless/headless.ts';
 import { plainCluster } from '../../conformance/support/plain-cluster.ts';
 import { describeExitLog, withExitLog } from './exit-codes.ts';
 import { runOurs } from './our-shell.ts';

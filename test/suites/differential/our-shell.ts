@@ -1,11 +1,11 @@
 // Runs a script in the terminal's shell, with an empty home directory.
 
-import type { Headless } from '../../../src/bridge/headless/headless.ts';
-import { ScaledClock } from '../../../src/env/scaled-clock.ts';
-import { memoryFiles } from '../../../src/files/memory-files.ts';
-import { home } from '../../../src/files/path.ts';
-import { createKubeconfig } from '../../../src/kubectl/index.ts';
+import { ScaledClock } from '../../../src/base/env/scaled-clock.ts';
+import { memoryFiles } from '../../../src/base/files/memory-files.ts';
+import { home } from '../../../src/base/files/path.ts';
+import type { Headless } from '../../../src/cli/bridge/headless/headless.ts';
 import { runShell } from '../../../src/shell/run-shell.ts';
+import { createKubeconfig } from '../../../src/tools/kubectl/index.ts';
 import { exitLogPath } from './exit-codes.ts';
 import { describeFile, type Outcome, scriptPath, timeout } from './outcome.ts';
 

@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { condaProgram, type Found } from '../../../src/api/testing/conda.ts';
-import { findKubectl134 } from '../../../src/api/testing/real-kubectl.ts';
-import { home } from '../../../src/files/path.ts';
-import { findHelm } from '../../../src/helm/testing/terminal.ts';
+import { home } from '../../../src/base/files/path.ts';
+import { condaProgram, type Found } from '../../../src/kubernetes/api/testing/conda.ts';
+import { findKubectl134 } from '../../../src/kubernetes/api/testing/real-kubectl.ts';
+import { findHelm } from '../../../src/tools/helm/testing/terminal.ts';
 import { exitLogPath } from './exit-codes.ts';
 import { describeFile, type Outcome, scriptPath, timeout } from './outcome.ts';
 

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../../src/lib/errors.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
 import { compareScript } from './compare.ts';
 import { missingTool } from './real-shell.ts';
 

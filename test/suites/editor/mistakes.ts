@@ -2,7 +2,7 @@
 // so some mistakes leave a valid manifest.
 
 import { isScalar, LineCounter, type Pair, parseAllDocuments, visit } from 'yaml';
-import { pick, type Random, randomInt } from '../../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../../src/base/env/random.ts';
 
 /** A field that is the first on its line. */
 interface Site {

@@ -1,8 +1,8 @@
 // Explores the assignments' reference programs. No correct one may fail, and the wrong ones of `found` must.
 
-import { assignments } from '../../../src/assignments/registry.ts';
-import { assignmentScenario, isExplorable } from '../../../src/explore/assignments.ts';
-import { createProgramExplorer } from '../../../src/explore/simulation/create-explorer.ts';
+import { assignments } from '../../../src/experiments/assignments/registry.ts';
+import { assignmentScenario, isExplorable } from '../../../src/experiments/explore/assignments.ts';
+import { createProgramExplorer } from '../../../src/experiments/explore/simulation/create-explorer.ts';
 import { programsOf } from '../../course/assignments/programs.ts';
 import { isClean, type Part, summaryOf } from './part.ts';
 

@@ -1,13 +1,13 @@
 // Explores Drydock's own controllers. A failure that upstream's controller shares is listed, and the search goes on.
 
-import type { Explorer } from '../../../src/explore/explorer.ts';
-import type { Fault } from '../../../src/explore/faults.ts';
-import type { Outcome, Violation } from '../../../src/explore/report.ts';
+import type { Explorer } from '../../../src/experiments/explore/explorer.ts';
+import type { Fault } from '../../../src/experiments/explore/faults.ts';
+import type { Outcome, Violation } from '../../../src/experiments/explore/report.ts';
 import {
   type BuiltInScenario,
   builtInScenarios,
   createBuiltInExplorer,
-} from '../../../src/explore/testing/built-in-controllers.ts';
+} from '../../../src/experiments/explore/testing/built-in-controllers.ts';
 import { isClean, type Part, summaryOf } from './part.ts';
 
 interface KnownCase {

@@ -1,7 +1,7 @@
 // Explores the example controllers. Each buggy one must fail, and no corrected one may.
 
-import { createProgramExplorer } from '../../../src/explore/simulation/create-explorer.ts';
-import { caseNames, caseScenario } from '../../../src/explore/testing/cases.ts';
+import { createProgramExplorer } from '../../../src/experiments/explore/simulation/create-explorer.ts';
+import { caseNames, caseScenario } from '../../../src/experiments/explore/testing/cases.ts';
 import { isClean, type Part, summaryOf } from './part.ts';
 import { reportedNames, reportedScenario } from './reported.ts';
 

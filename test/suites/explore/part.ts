@@ -1,10 +1,10 @@
 // What the parts of the explore suite share.
 
 import type { Tally } from '../../../scripts/lib/tally.ts';
-import type { Explorer } from '../../../src/explore/explorer.ts';
-import type { Report } from '../../../src/explore/report.ts';
-import type { Scenario } from '../../../src/explore/scenario.ts';
-import { reportLines } from '../../../src/explore/text/report-text.ts';
+import type { Explorer } from '../../../src/experiments/explore/explorer.ts';
+import type { Report } from '../../../src/experiments/explore/report.ts';
+import type { Scenario } from '../../../src/experiments/explore/scenario.ts';
+import { reportLines } from '../../../src/experiments/explore/text/report-text.ts';
 
 export interface Suite {
   tally: Tally;

@@ -3,9 +3,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { parseYaml } from '../../../src/api/serializer/yaml-text.ts';
-import type { KubernetesObject } from '../../../src/client/index.ts';
-import type { Change, ProgramScenario } from '../../../src/explore/scenario.ts';
+import type { Change, ProgramScenario } from '../../../src/experiments/explore/scenario.ts';
+import { parseYaml } from '../../../src/kubernetes/api/serializer/yaml-text.ts';
+import type { KubernetesObject } from '../../../src/kubernetes/client/index.ts';
 
 const folder = new URL('reported/', import.meta.url);
 const list = { type: 'string', multiple: true } as const;

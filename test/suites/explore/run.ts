@@ -6,7 +6,7 @@
 
 import { parseArgs } from 'node:util';
 import { Tally } from '../../../scripts/lib/tally.ts';
-import { search } from '../../../src/explore/search.ts';
+import { search } from '../../../src/experiments/explore/search.ts';
 import { exploreAssignments } from './assignments.ts';
 import { exploreBuiltIns } from './built-in.ts';
 import { exploreControllers } from './controllers.ts';

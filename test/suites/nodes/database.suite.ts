@@ -6,7 +6,7 @@
 
 import { expect, type Page, test } from '@playwright/test';
 import { wholeOption } from '../../../scripts/lib/whole-option.ts';
-import { pick, randomInt, seededRandom, shuffled } from '../../../src/env/random.ts';
+import { pick, randomInt, seededRandom, shuffled } from '../../../src/base/env/random.ts';
 import { args } from '../../support/suite-args.ts';
 import { nodesTakePods, openCluster, shell, until } from '../docs/cluster.ts';
 

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { chromium, expect } from '@playwright/test';
 import { chromiumArgs, headlessChromiumPath } from '../../../scripts/lib/browsers.ts';
-import { UpFiles } from '../../../src/bridge/up/state.ts';
+import { UpFiles } from '../../../src/cli/bridge/up/state.ts';
 
 export interface Cluster {
   /** The environment in which `kubectl` reaches the cluster. */

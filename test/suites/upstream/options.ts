@@ -3,7 +3,7 @@
 import { parseArgs } from 'node:util';
 import { parsePart } from '../../../scripts/lib/shard.ts';
 import { wholeOption } from '../../../scripts/lib/whole-option.ts';
-import { messageOf } from '../../../src/lib/errors.ts';
+import { messageOf } from '../../../src/base/lib/errors.ts';
 
 const usage =
   'Usage: node test/suites/upstream/run.ts [--docker] [--focus=REGEXP] [--skip=REGEXP] [--part=I/N] [--jobs=N] [--list]';

@@ -8,7 +8,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { root } from '../../../scripts/lib/run.mjs';
 import { shard } from '../../../scripts/lib/shard.ts';
 import { Tally } from '../../../scripts/lib/tally.ts';
-import { noEngine, startTestEngine } from '../../../src/cri/docker/testing/engine.ts';
+import { noEngine, startTestEngine } from '../../../src/nodes/docker/testing/engine.ts';
 import { findDebianKubectl } from '../../conformance/kubectl/debian-kubectl.ts';
 import { requireBuild } from '../docs/cluster.ts';
 import { buildSuite } from './build.ts';

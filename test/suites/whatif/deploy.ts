@@ -1,9 +1,9 @@
 // Starts the Linux cluster with two racks, and deploys applications in it.
 
 import { readFileSync } from 'node:fs';
-import type { Node, Pod } from '../../../src/api/generated/types.ts';
-import { isReady } from '../../../src/api/helpers/readiness.ts';
 import { racksConfig } from '../../../src/cluster/config/config.ts';
+import type { Node, Pod } from '../../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../../src/kubernetes/api/helpers/readiness.ts';
 import { type AddonCluster, startAddonCluster } from '../../integration/support/index.ts';
 import { listPods, listWorkloads, podsOf, rolledOut } from './objects.ts';
 import type { Cell } from './trials.ts';

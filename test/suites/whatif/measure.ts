@@ -1,7 +1,7 @@
 // Derives an outcome from a recording. It shares no code with `whatif`, so that it can check it.
 
-import type { Pod } from '../../../src/api/generated/types.ts';
-import { isReady } from '../../../src/api/helpers/readiness.ts';
+import type { Pod } from '../../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../../src/kubernetes/api/helpers/readiness.ts';
 import { lostNodes } from './disrupt.ts';
 import { endpointsInUse, podsOf, rolledOut, type Workload } from './objects.ts';
 import type { Recording, Sample, SentRequest } from './observe.ts';

@@ -1,6 +1,12 @@
 // Reads the applications' objects. Every workload, its Service and its pods' label `app` have the same name.
 
-import type { DaemonSet, Deployment, EndpointSlice, Pod, StatefulSet } from '../../../src/api/generated/types.ts';
+import type {
+  DaemonSet,
+  Deployment,
+  EndpointSlice,
+  Pod,
+  StatefulSet,
+} from '../../../src/kubernetes/api/generated/types.ts';
 import type { AddonCluster } from '../../integration/support/index.ts';
 import type { Column } from './outcome.ts';
 

@@ -1,7 +1,7 @@
 // Records real HTTP requests to Services, and samples of the objects, in cluster time.
 
-import type { EndpointSlice, Pod, Service } from '../../../src/api/generated/types.ts';
-import { exchangeHttp } from '../../../src/lib/http/fetch-client.ts';
+import { exchangeHttp } from '../../../src/base/lib/http/fetch-client.ts';
+import type { EndpointSlice, Pod, Service } from '../../../src/kubernetes/api/generated/types.ts';
 import type { AddonCluster } from '../../integration/support/index.ts';
 import { listPods, listSlices } from './objects.ts';
 import { clientNode } from './trials.ts';

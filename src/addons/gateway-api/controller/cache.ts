@@ -7,7 +7,7 @@ import {
   type SharedInformer,
   secrets,
   services,
-} from '../../../client/index.ts';
+} from '../../../kubernetes/client/index.ts';
 import { type BackendTLSPolicy, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../api.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 

@@ -1,7 +1,7 @@
 // Accepts the GatewayClasses that name this controller, and protects them from deletion while Gateways use them.
 
-import { formatTime } from '../../../api/time.ts';
-import { referenceTo } from '../../../client/index.ts';
+import { formatTime } from '../../../kubernetes/api/time.ts';
+import { referenceTo } from '../../../kubernetes/client/index.ts';
 import { ensureStatus } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { gatewayClasses, gateways } from '../api.ts';

@@ -1,9 +1,9 @@
 // The built-in proxies, and the delivery of their configuration.
 
-import { semanticEqual } from '../../../client/equality.ts';
-import { keyOf, type ReconcileContext, referenceTo } from '../../../client/index.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
+import { keyOf, type ReconcileContext, referenceTo } from '../../../kubernetes/client/index.ts';
 import { serveProxyConfigs } from '../../routing/config-server.ts';
 import type { ProxyConfig } from '../../routing/model.ts';
 import { adminPort, readinessPort } from '../../routing/proxy-container.ts';
@@ -19,7 +19,7 @@ import { proxyName, proxyObjects } from './proxy-objects.ts';
 /** Loads the TLS library only for a Gateway that needs it. */
 async function keyPairCheck({ spec }: Gateway): Promise<(pair: KeyPair) => string | undefined> {
   if (!spec.listeners.some(({ tls }) => tls)) return () => undefined;
-  return (await loadModule(() => import('../../../lib/tls/index.ts'))).keyPairError;
+  return (await loadModule(() => import('../../../base/lib/tls/index.ts'))).keyPairError;
 }
 
 /** @param onStatusChange called with a Gateway's key when one of its proxies applies or rejects a configuration */

@@ -1,6 +1,6 @@
 // Maps a changed object to the HTTPRoutes and Gateways that depend on it.
 
-import { type InformerFactory, type KubernetesObject, keyOf, type Resource } from '../../../client/index.ts';
+import { type InformerFactory, type KubernetesObject, keyOf, type Resource } from '../../../kubernetes/client/index.ts';
 import type { Gateway, HTTPRoute, ReferenceGrant } from '../api.ts';
 import { isGatewayRef, isServiceRef } from '../model/attachment.ts';
 import { targetKey } from '../model/references.ts';

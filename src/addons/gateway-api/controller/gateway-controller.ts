@@ -1,8 +1,9 @@
 // Reconciles a Gateway: publishes its proxy's configuration, provisions the proxy and reports the status.
 
-import { formatTime } from '../../../api/time.ts';
-import { findCondition } from '../../../client/conditions.ts';
-import { semanticEqual } from '../../../client/equality.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { formatTime } from '../../../kubernetes/api/time.ts';
+import { findCondition } from '../../../kubernetes/client/conditions.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import {
   endpointSlices,
   isConflict,
@@ -12,8 +13,7 @@ import {
   referenceTo,
   secrets,
   services,
-} from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+} from '../../../kubernetes/client/index.ts';
 import { type AddonContext, type ControllerHandle, ownerKey } from '../../shared/run-controllers.ts';
 import { type Gateway, gatewayClasses, gateways, type HTTPRoute, httpRoutes, referenceGrants } from '../api.ts';
 import { type ResolvedGateway, resolveGateway, servedListeners } from '../model/gateway.ts';

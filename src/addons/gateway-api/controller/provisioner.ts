@@ -1,6 +1,6 @@
 // Creates, updates and deletes the proxy of a Gateway, and reports its addresses.
 
-import type { Service } from '../../../api/generated/types.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
 import {
   deployments,
   ignoreNotFound,
@@ -11,7 +11,7 @@ import {
   referenceTo,
   serviceAccounts,
   services,
-} from '../../../client/index.ts';
+} from '../../../kubernetes/client/index.ts';
 import { ensureOwned } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import type { Gateway, Listener } from '../api.ts';

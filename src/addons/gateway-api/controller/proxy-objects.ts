@@ -1,8 +1,8 @@
 // The ServiceAccount, Deployment and LoadBalancer Service of a Gateway's proxy, in the Gateway's namespace.
 
-import type { Deployment, ObjectMeta, Service, ServiceAccount } from '../../../api/generated/types.ts';
-import { hashOf } from '../../../client/equality.ts';
-import { type Draft, keyOf } from '../../../client/index.ts';
+import type { Deployment, ObjectMeta, Service, ServiceAccount } from '../../../kubernetes/api/generated/types.ts';
+import { hashOf } from '../../../kubernetes/client/equality.ts';
+import { type Draft, keyOf } from '../../../kubernetes/client/index.ts';
 import { proxyContainer } from '../../routing/proxy-container.ts';
 import { hostedNodeSelector } from '../../shared/manifests.ts';
 import { type Gateway, group, type Listener } from '../api.ts';

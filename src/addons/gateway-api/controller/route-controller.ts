@@ -1,9 +1,9 @@
 // Reports in each HTTPRoute's status whether its parents accept it and its backends resolve.
 
-import { formatTime } from '../../../api/time.ts';
-import { semanticEqual } from '../../../client/equality.ts';
-import { keyOf, namespaces, referenceTo, services } from '../../../client/index.ts';
-import type { RouteOutcome } from '../../../env/intent.ts';
+import type { RouteOutcome } from '../../../base/env/intent.ts';
+import { formatTime } from '../../../kubernetes/api/time.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
+import { keyOf, namespaces, referenceTo, services } from '../../../kubernetes/client/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import {
   gatewayClasses,

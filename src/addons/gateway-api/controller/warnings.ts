@@ -1,8 +1,8 @@
 // The admission warnings for a Gateway that depend on more than the presence of a field.
 
-import { notActedOn } from '../../../api/support/warnings.ts';
-import { findCondition } from '../../../client/conditions.ts';
-import { isNotFound, type RestClient } from '../../../client/index.ts';
+import { notActedOn } from '../../../kubernetes/api/support/warnings.ts';
+import { findCondition } from '../../../kubernetes/client/conditions.ts';
+import { isNotFound, type RestClient } from '../../../kubernetes/client/index.ts';
 import { type Gateway, type GatewayClass, gatewayClasses } from '../api.ts';
 import { className, controllerName, istioClass, istioTlsModeOption } from '../names.ts';
 

@@ -1,7 +1,7 @@
 // Our own definitions of the standard channel's CRDs. The storage versions are upstream's, so that its CRDs can be
 // applied over them.
 
-import type { Resource } from '../../../client/index.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
 import type { Manifest } from '../../addon.ts';
 import { type Column, crdManifest, type Schema } from '../../shared/crd.ts';
 import { gatewayClasses, gateways, group, httpRoutes, referenceGrants, unsupportedKinds } from '../api.ts';

@@ -1,8 +1,12 @@
 // Decides which listeners a route attaches to. Both sides must agree: the route selects listeners with `parentRefs`,
 // and a listener admits routes with `allowedRoutes` and its hostname.
 
-import type { Namespace, ServicePort } from '../../../api/generated/types.ts';
-import { formatLabelSelector, labelSelectorAsSelector, selectorMatches } from '../../../api/selection/labels.ts';
+import type { Namespace, ServicePort } from '../../../kubernetes/api/generated/types.ts';
+import {
+  formatLabelSelector,
+  labelSelectorAsSelector,
+  selectorMatches,
+} from '../../../kubernetes/api/selection/labels.ts';
 import { type Gateway, group, type HTTPRoute, type Listener, type ParentReference, type RouteKind } from '../api.ts';
 import { intersect } from './hostnames.ts';
 import { findTarget } from './references.ts';

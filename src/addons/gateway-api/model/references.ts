@@ -1,9 +1,9 @@
 // Resolves references to Services and Secrets. The ReferenceGrant is checked first, so that a status never reveals
 // whether an object exists in a namespace that has granted nothing.
 
-import type { Service, ServicePort } from '../../../api/generated/types.ts';
-import type { KubernetesObject } from '../../../client/index.ts';
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import type { Service, ServicePort } from '../../../kubernetes/api/generated/types.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 import {
   type BackendReference,
   type BackendTLSPolicy,

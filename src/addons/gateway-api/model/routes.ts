@@ -1,7 +1,7 @@
 // Translates HTTPRoutes into routes and clusters of the routing model, whatever their parent is.
 
-import { apiVersionOf, keyOf } from '../../../client/index.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { apiVersionOf, keyOf } from '../../../kubernetes/client/index.ts';
 import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type {
   Backend,

@@ -1,6 +1,6 @@
 // The input of the pure functions in this folder, which any controller that implements Gateway API can use.
 
-import type { EndpointSlice, Namespace, Secret, Service } from '../../../api/generated/types.ts';
+import type { EndpointSlice, Namespace, Secret, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { BackendTLSPolicy, Gateway, GatewayClass, HTTPRoute, Listener, ReferenceGrant } from '../api.ts';
 
 export interface KeyPair {

@@ -1,8 +1,8 @@
 // Computes the status of each kind, with the specification's condition types and reasons. `now` is an RFC 3339 time.
 
-import type { Condition } from '../../../api/generated/types.ts';
-import { semanticEqual } from '../../../client/equality.ts';
-import type { KubernetesObject } from '../../../client/index.ts';
+import type { Condition } from '../../../kubernetes/api/generated/types.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 import {
   type GatewayClass,
   type GatewayStatus,

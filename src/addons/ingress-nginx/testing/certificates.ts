@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path/posix';
-import { wallNow } from '../../../env/scaled-clock.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
 import { defaultCertificatePath } from '../config.ts';
 import { createDefaultCertificate } from '../default-certificate.ts';
 

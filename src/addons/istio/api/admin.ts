@@ -1,9 +1,9 @@
 // Requests to a proxy's admin port. It listens on localhost, so they use port forwarding, as istioctl does: Kubernetes
 // RBAC applies, while mesh policies and NetworkPolicies do not.
 
-import { apiPath } from '../../../api/paths.ts';
-import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
-import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
+import { openChannelConnection } from '../../../base/lib/http/channel-connection.ts';
+import { exchangeHttp } from '../../../base/lib/http/fetch-client.ts';
+import { apiPath } from '../../../kubernetes/api/paths.ts';
 import { proxyPorts } from './names.ts';
 
 export type ApiFetch = (path: string, init: RequestInit) => Promise<Response>;

@@ -1,6 +1,6 @@
 // Types that Istio's API groups share.
 
-import type { KubernetesObject } from '../../../client/resources.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/resources.ts';
 
 export interface IstioObject<Spec> extends KubernetesObject {
   spec?: Spec;

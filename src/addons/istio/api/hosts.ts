@@ -1,6 +1,6 @@
 // Host names in Istio's resources: short names, wildcards and visibility across namespaces.
 
-import type { KubernetesObject } from '../../../client/resources.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/resources.ts';
 import type { IstioObject } from './common.ts';
 import type { MeshConfig } from './mesh-config.ts';
 import { meshGateway } from './names.ts';

@@ -1,9 +1,9 @@
 // Mesh-wide settings, stored as YAML in a ConfigMap in istiod's namespace.
 
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
 import { istioNamespace } from './names.ts';
 import type { OutboundTrafficPolicy } from './networking.ts';
 import type { HttpRetry } from './virtual-service.ts';

@@ -1,6 +1,6 @@
 // Protocol selection for the ports of Services and ServiceEntries.
 
-import type { ServicePort } from '../../../api/generated/types.ts';
+import type { ServicePort } from '../../../kubernetes/api/generated/types.ts';
 
 /** "auto" means that proxies detect HTTP from a connection's first bytes. "tls" is forwarded without decryption. */
 export type PortProtocol = 'http' | 'http2' | 'tls' | 'tcp' | 'udp' | 'auto';

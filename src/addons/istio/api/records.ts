@@ -1,8 +1,8 @@
 // Recent requests and traffic counts, as a proxy serves them at /records on its admin port. Istio has no such endpoint.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { getControllerOf } from '../../../client/controller/owner-references.ts';
-import { chunksOf } from '../../../lib/async/chunks.ts';
+import { chunksOf } from '../../../base/lib/async/chunks.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { getControllerOf } from '../../../kubernetes/client/controller/owner-references.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';
 import { type ApiFetch, type PodName, proxyAdmin } from './admin.ts';
 import { istioLabels } from './names.ts';

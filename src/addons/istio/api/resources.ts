@@ -1,6 +1,6 @@
 // The API resources of Istio that istiod acts on.
 
-import type { KubernetesObject, Resource } from '../../../client/resources.ts';
+import type { KubernetesObject, Resource } from '../../../kubernetes/client/resources.ts';
 import type { IstioObject } from './common.ts';
 import type {
   DestinationRule,

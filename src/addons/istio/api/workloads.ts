@@ -1,8 +1,8 @@
 // Pods as members of the mesh, and the objects that select them.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { Labels } from '../../../api/selection/labels.ts';
-import type { KubernetesObject } from '../../../client/resources.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import type { Labels } from '../../../kubernetes/api/selection/labels.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/resources.ts';
 import { proxyContainerName } from './names.ts';
 
 export interface Workload {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nftablesScript, redirectedPort } from '../../../cri/redirect-rules.ts';
+import { nftablesScript, redirectedPort } from '../../../kubernetes/cri/redirect-rules.ts';
 import { captureRules } from './main.ts';
 
 const rulesFor = (flags: string) => captureRules(flags.split(' '));

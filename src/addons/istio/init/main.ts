@@ -1,8 +1,8 @@
 // The program of istio-init: redirects the pod's TCP traffic to its proxy, and exits.
 
-import { Flags, flagList } from '../../../command/flags.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { nftablesScript, type RedirectRules } from '../../../cri/redirect-rules.ts';
+import { Flags, flagList } from '../../../base/command/flags.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
+import { nftablesScript, type RedirectRules } from '../../../kubernetes/cri/redirect-rules.ts';
 import { proxyPorts } from '../api/names.ts';
 import { type CaptureOption, captureFlags, parsePort, parsePorts, parseRanges } from './options.ts';
 

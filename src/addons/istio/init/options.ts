@@ -1,6 +1,6 @@
 // The lists that select which traffic istio-init captures. Each has a flag, a pod annotation and a mesh-wide value.
 
-import { parseCidr } from '../../../api/names.ts';
+import { parseCidr } from '../../../kubernetes/api/names.ts';
 
 export const captureFlags = {
   includeIPRanges: '-i',

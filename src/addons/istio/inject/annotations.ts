@@ -1,12 +1,12 @@
 // Reads the pod annotations that override the injector's settings.
 
-import type { ResourceRequirements, Volume, VolumeMount } from '../../../api/generated/types.ts';
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { tryParseQuantity } from '../../../api/quantity.ts';
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import { notActedOn } from '../../../api/support/warnings.ts';
-import { withErrorContext } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { withErrorContext } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { ResourceRequirements, Volume, VolumeMount } from '../../../kubernetes/api/generated/types.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
+import { tryParseQuantity } from '../../../kubernetes/api/quantity.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import { notActedOn } from '../../../kubernetes/api/support/warnings.ts';
 import { istioLabels, type MeshConfig } from '../api/index.ts';
 import { proxyImage } from '../images.ts';
 import { type CaptureOption, captureOptions, checkCaptureOption } from '../init/options.ts';

@@ -1,6 +1,6 @@
 // The containers and volumes of sidecars and gateways.
 
-import type { Container, PodSpec, Volume } from '../../../api/generated/types.ts';
+import type { Container, PodSpec, Volume } from '../../../kubernetes/api/generated/types.ts';
 import { hostedNodeSelector } from '../../shared/manifests.ts';
 import {
   defaultMeshConfig,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Container, PodSpec } from '../../../api/generated/types.ts';
+import type { Container, PodSpec } from '../../../kubernetes/api/generated/types.ts';
 import { proxyImage } from '../images.ts';
 import { injectPod } from './inject.ts';
 

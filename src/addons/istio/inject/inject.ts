@@ -1,7 +1,7 @@
 // Sidecar and gateway injection as a pure function, for the webhook and `istioctl kube-inject`.
 
-import type { Container, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
-import { applyStrategicMergePatch } from '../../../api/patch/strategic-merge.ts';
+import type { Container, ObjectMeta, PodSpec } from '../../../kubernetes/api/generated/types.ts';
+import { applyStrategicMergePatch } from '../../../kubernetes/api/patch/strategic-merge.ts';
 import { defaultMeshConfig, istioLabels, type MeshConfig, proxyContainerName, proxyPorts } from '../api/index.ts';
 import { type ProxySettings, proxySettings, statusAnnotation } from './annotations.ts';
 import { initContainer, jsonVariable, proxyContainer, proxyVolumes } from './containers.ts';

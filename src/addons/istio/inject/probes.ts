@@ -1,7 +1,7 @@
 // Points network probes and lifecycle hooks at the proxy's status port, which runs them from inside the pod. Otherwise
 // they would be captured: HTTP probes would fail under strict mutual TLS, and TCP probes would always succeed.
 
-import type { Container, Probe } from '../../../api/generated/types.ts';
+import type { Container, Probe } from '../../../kubernetes/api/generated/types.ts';
 import { proxyPorts } from '../api/index.ts';
 
 /** The action with a numeric port. Undefined if it does not connect to a port of this container. */

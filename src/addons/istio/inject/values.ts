@@ -1,6 +1,6 @@
 // The injector's mesh-wide settings, under the names of upstream's Helm values.
 
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
 
 /** Holds them as JSON, in istiod's namespace. */
 export const injectorConfigMap = { name: 'istio-sidecar-injector', key: 'values' } as const;

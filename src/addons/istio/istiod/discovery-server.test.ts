@@ -1,8 +1,8 @@
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { HttpHeaders } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
+import { HttpHeaders } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { DiscoveryServer } from './discovery-server.ts';
 

@@ -1,11 +1,11 @@
 // Holds the configuration of every proxy, and delivers it.
 // Invariant: a proxy gets only the configuration of the pod that its token is bound to.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { readJson } from '../../../lib/http/body.ts';
-import { HttpError, type HttpResponse } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { HttpError, type HttpResponse } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { ConfigRequest } from '../../routing/config-protocol.ts';
 import { ProxyConfigServer } from '../../routing/config-server.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';

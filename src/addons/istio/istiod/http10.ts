@@ -1,10 +1,10 @@
 // Istio rejects HTTP/1.0, and Drydock accepts it. A proxy cannot record Events, so it has istiod record the warning.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { portabilityReason } from '../../../api/portability.ts';
-import { readJson } from '../../../lib/http/body.ts';
-import { HttpError, type HttpResponse, textResponse } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { HttpError, type HttpResponse, textResponse } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { portabilityReason } from '../../../kubernetes/api/portability.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 
 const maxBodyBytes = 1024;

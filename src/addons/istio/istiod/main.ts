@@ -1,7 +1,7 @@
 // The program of the istiod pod. Every replica computes all configurations and serves the proxies connected to it.
 
-import { jsonResponse, pathOf, textResponse } from '../../../lib/http/message.ts';
-import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
+import { jsonResponse, pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type HttpHandler, serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { istiodPorts, syncStatusPath } from '../api/index.ts';

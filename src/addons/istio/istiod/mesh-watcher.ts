@@ -1,8 +1,8 @@
 // Follows the MeshConfig in its ConfigMap. After an invalid edit, the last valid one stays in effect.
 
-import type { ConfigMap } from '../../../api/generated/types.ts';
-import { configMaps, type SharedInformer } from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { ConfigMap } from '../../../kubernetes/api/generated/types.ts';
+import { configMaps, type SharedInformer } from '../../../kubernetes/client/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { defaultMeshConfig, type MeshConfig, meshConfigMap, parseMeshConfig } from '../api/index.ts';
 

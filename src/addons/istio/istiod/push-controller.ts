@@ -1,9 +1,11 @@
 // Recomputes the configuration of every proxy when an input changes, and pushes those that differ.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isPodTerminal } from '../../../api/helpers/phase.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { semanticEqual } from '../../../client/equality.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isPodTerminal } from '../../../kubernetes/api/helpers/phase.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import {
   causeOf,
   type KubernetesObject,
@@ -12,9 +14,7 @@ import {
   type ReconcileContext,
   type ReconcileResult,
   type Resource,
-} from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
+} from '../../../kubernetes/client/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { type ObjectLists, oldestFirst, proxyTypeOf, type Workload, workloadOf } from '../api/index.ts';
 import { unenforceableChecks } from '../api/security/extensions.ts';

@@ -1,9 +1,9 @@
 // Describes a push for the trace: what triggered it, which parts of the configuration change, and for which proxies.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { keyOf, referenceTo } from '../../../client/index.ts';
-import type { ControllerIntent } from '../../../env/intent.ts';
-import type { Cause } from '../../../env/trace.ts';
+import type { ControllerIntent } from '../../../base/env/intent.ts';
+import type { Cause } from '../../../base/env/trace.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { keyOf, referenceTo } from '../../../kubernetes/client/index.ts';
 import type { MeshProxyConfig } from '../proxy/config.ts';
 
 export interface Update {

@@ -1,8 +1,8 @@
 // The ingress and egress gateways of an installation.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { deployments, serviceAccounts, services } from '../../../client/resources.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
+import { deployments, serviceAccounts, services } from '../../../kubernetes/client/resources.ts';
 import type { Manifest } from '../../addon.ts';
 import { manifest } from '../../shared/manifests.ts';
 import { istioLabels, istioNamespace, type MeshConfig, proxyPorts } from '../api/index.ts';

@@ -1,10 +1,10 @@
 // What the add-on installs.
 
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { configMaps } from '../../../client/resources.ts';
-import { ignoreNotFound } from '../../../client/rest/errors.ts';
-import type { RestClient } from '../../../client/rest/rest-client.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
+import { configMaps } from '../../../kubernetes/client/resources.ts';
+import { ignoreNotFound } from '../../../kubernetes/client/rest/errors.ts';
+import type { RestClient } from '../../../kubernetes/client/rest/rest-client.ts';
 import type { Manifest } from '../../addon.ts';
 import { manifest, namespaceManifest } from '../../shared/manifests.ts';
 import { defaultMeshConfig, istioNamespace, meshConfigMap, parseMeshConfig } from '../api/index.ts';

@@ -1,10 +1,10 @@
 // Installation settings: the part of IstioOperator's spec that has an effect here, and `--set` flags for it.
 
-import type { ResourceRequirements, ServiceSpec } from '../../../api/generated/types.ts';
-import { applyMergePatch } from '../../../api/patch/merge-patch.ts';
-import { tryParseQuantity } from '../../../api/quantity.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { ResourceRequirements, ServiceSpec } from '../../../kubernetes/api/generated/types.ts';
+import { applyMergePatch } from '../../../kubernetes/api/patch/merge-patch.ts';
+import { tryParseQuantity } from '../../../kubernetes/api/quantity.ts';
 import { defaultMeshConfig, parseMeshConfig } from '../api/index.ts';
 import { captureOptions, checkCaptureOption } from '../init/options.ts';
 import { isProxySetting } from '../inject/annotations.ts';

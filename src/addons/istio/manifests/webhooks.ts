@@ -1,6 +1,6 @@
 // The registrations of istiod's webhooks, with upstream's names and selectors.
 
-import type { LabelSelectorRequirement } from '../../../api/generated/types.ts';
+import type { LabelSelectorRequirement } from '../../../kubernetes/api/generated/types.ts';
 import type { Manifest } from '../../addon.ts';
 import { webhookConfiguration } from '../../shared/webhook.ts';
 import { istioLabels, istioNamespace } from '../api/index.ts';

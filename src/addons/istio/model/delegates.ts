@@ -1,6 +1,6 @@
 // Flattens a VirtualService to one rule per match, and replaces each `delegate` with the rules that it names.
 
-import { keyOf } from '../../../client/index.ts';
+import { keyOf } from '../../../kubernetes/client/index.ts';
 import type { RouteSource } from '../../routing/model.ts';
 import {
   type HttpMatchRequest,

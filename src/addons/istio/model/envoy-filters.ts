@@ -1,7 +1,7 @@
 // Applies the EnvoyFilter patches that configure a local rate limit. Those that insert a security filter fail closed
 // (src/addons/istio/api/security/extensions.ts), and all others have no effect.
 
-import { keyOf } from '../../../client/index.ts';
+import { keyOf } from '../../../kubernetes/client/index.ts';
 import type { RateLimit, Route, VirtualHost } from '../../routing/model.ts';
 import { type EnvoyConfigPatch, type EnvoyFilter, proxyPorts } from '../api/index.ts';
 import { envoyFilterApplies } from '../api/security/select.ts';

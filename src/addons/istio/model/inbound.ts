@@ -1,6 +1,6 @@
 // A sidecar's inbound listeners: one for each port that a service targets, and one for all other ports.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { UpstreamCluster } from '../../routing/model.ts';
 import { hasLabels, type PortProtocol } from '../api/index.ts';
 import type { FilterChain } from '../proxy/config.ts';

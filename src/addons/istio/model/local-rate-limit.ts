@@ -1,8 +1,8 @@
 // Reads Envoy's LocalRateLimit message from an EnvoyFilter patch. No schema covers a patch, so every field is checked.
 
-import { isValidField } from '../../../lib/http/head.ts';
-import { statusText } from '../../../lib/http/status-text.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { isValidField } from '../../../base/lib/http/head.ts';
+import { statusText } from '../../../base/lib/http/status-text.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import type { HeaderChanges, RateLimit, RouteSource } from '../../routing/model.ts';
 import type { EnvoyConfigPatch } from '../api/index.ts';
 import { milliseconds } from './snapshot.ts';

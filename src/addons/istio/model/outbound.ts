@@ -1,6 +1,6 @@
 // A sidecar's outbound listeners. Ports declared as HTTP are routed by Host header, and all others by address or SNI.
 
-import { cidrContains, parseCidrBlock } from '../../../api/util/ip.ts';
+import { cidrContains, parseCidrBlock } from '../../../kubernetes/api/util/ip.ts';
 import { meshGateway, mostSpecific, outboundClusterName, type VirtualService } from '../api/index.ts';
 import type { FilterChain, MeshListener, RouteConfiguration, TcpProxy } from '../proxy/config.ts';
 import type { TrafficConfig } from './proxy-config.ts';

@@ -1,6 +1,6 @@
 // Assembles the listeners, routes and clusters of one proxy.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { MeshProxyConfig } from '../proxy/config.ts';
 import { outboundClusters } from './clusters.ts';
 import { applyEnvoyFilters } from './envoy-filters.ts';

@@ -1,9 +1,9 @@
 // The service registry: the ports and endpoints of all Services and ServiceEntries.
 
-import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import type { Labels } from '../../../api/selection/labels.ts';
-import { keyOf } from '../../../client/index.ts';
+import type { Pod, Service, ServicePort } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import type { Labels } from '../../../kubernetes/api/selection/labels.ts';
+import { keyOf } from '../../../kubernetes/client/index.ts';
 import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type { Endpoint, RouteSource } from '../../routing/model.ts';
 import {

@@ -1,7 +1,7 @@
 // Translates the HTTP, TLS and TCP routes of a VirtualService, for sidecars and gateways alike.
 
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
 import type {
   Backend,
   CorsPolicy,

@@ -1,8 +1,8 @@
 // What one proxy can see, after `exportTo` and its Sidecar resource. Upstream: SidecarScope.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { KubernetesObject } from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 import type { RouteSource } from '../../routing/model.ts';
 import {
   type Destination,

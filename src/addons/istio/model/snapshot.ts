@@ -1,7 +1,7 @@
 // The input of the translation, which is a pure function of these objects.
 
-import { endpointSlices, type KubernetesObject, pods, secrets, services } from '../../../client/index.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { endpointSlices, type KubernetesObject, pods, secrets, services } from '../../../kubernetes/client/index.ts';
 import type { ProxySnapshot } from '../../gateway-api/model/snapshot.ts';
 import type { RouteSource } from '../../routing/model.ts';
 import { istioResources, type MeshConfig, type ObjectLists } from '../api/index.ts';

@@ -1,9 +1,9 @@
 // Envoy's admin interface, on localhost:15000.
 
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { formatAddress } from '../../../lib/http/client.ts';
-import { type HttpRequest, type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
-import type { HttpHandler } from '../../../lib/http/server.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { formatAddress } from '../../../base/lib/http/client.ts';
+import { type HttpRequest, type HttpResponse, pathOf, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import type { HttpHandler } from '../../../base/lib/http/server.ts';
 import { adminJson } from '../../routing/admin-json.ts';
 import { requestsResponse } from '../../routing/recent-requests.ts';
 import { matchesRegex, regexError } from '../../routing/regex.ts';

@@ -2,13 +2,13 @@
 // it could not reach the application's own port under STRICT mutual TLS.
 // There is no timeout here: the kubelet measures it in container time, and disconnects when it stops waiting.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { HttpHeaders, pathOf, textResponse } from '../../../lib/http/message.ts';
-import type { HttpHandler, ServerRequest } from '../../../lib/http/server.ts';
-import { connectTls } from '../../../lib/tls/index.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { HttpHeaders, pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import type { HttpHandler, ServerRequest } from '../../../base/lib/http/server.ts';
+import { connectTls } from '../../../base/lib/tls/index.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { ProxyContext } from './hooks.ts';
 import { Socket } from './socket.ts';
 import { inboundSource } from './transport.ts';

@@ -2,12 +2,12 @@
 // As in Istio, the proxy waits for the client's first bytes only if the configuration leaves it a choice, so
 // server-first protocols work on TCP ports and inside mutual TLS.
 
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
-import type { HttpResponse } from '../../../lib/http/message.ts';
-import { type HttpHandler, HttpServer } from '../../../lib/http/server.ts';
-import type { Duplex } from '../../../lib/socket.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
+import type { HttpResponse } from '../../../base/lib/http/message.ts';
+import { type HttpHandler, HttpServer } from '../../../base/lib/http/server.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
 import type { ProxyFilter } from '../../routing/exchange.ts';
 import type { Decision, RequestRecord } from '../../routing/request-record.ts';
 import { proxyPorts } from '../api/names.ts';

@@ -1,11 +1,11 @@
 // The interfaces between istio-proxy and its security and telemetry extensions.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Env } from '../../../env/env.ts';
-import type { HttpResponse } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
-import type { ConnectionInfo, Duplex } from '../../../lib/socket.ts';
-import type { TlsConnection } from '../../../lib/tls/index.ts';
+import type { Env } from '../../../base/env/env.ts';
+import type { HttpResponse } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
+import type { ConnectionInfo, Duplex } from '../../../base/lib/socket.ts';
+import type { TlsConnection } from '../../../base/lib/tls/index.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import type { RouteSource } from '../../routing/model.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';

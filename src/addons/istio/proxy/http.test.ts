@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { sleep, timeoutSignal } from '../../../env/clock.ts';
-import { discard } from '../../../lib/http/body.ts';
-import { jsonResponse, queryOf, textResponse } from '../../../lib/http/message.ts';
-import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
-import { streamedResponse } from '../../../lib/http/testing/test-network.ts';
+import { sleep, timeoutSignal } from '../../../base/env/clock.ts';
+import { discard } from '../../../base/lib/http/body.ts';
+import { jsonResponse, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type HttpHandler, serveHttp } from '../../../base/lib/http/server.ts';
+import { streamedResponse } from '../../../base/lib/http/testing/test-network.ts';
 import { type Setup, service, source, TestMesh, type TestPod, workload } from './testing/test-mesh.ts';
 
 let mesh: TestMesh;

@@ -1,6 +1,6 @@
 // Reports HTTP/1.0 requests to istiod, which records a warning.
 
-import { getOrInsert } from '../../../lib/maps.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
 import { http10Path } from '../api/names.ts';
 import type { Downstream, ProxyContext } from './hooks.ts';
 

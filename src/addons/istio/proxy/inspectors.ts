@@ -1,6 +1,6 @@
 // Protocol detection from a client's first bytes, like Envoy's TLS and HTTP inspectors.
 
-import { byteString, concat } from '../../../lib/encoding/bytes.ts';
+import { byteString, concat } from '../../../base/lib/encoding/bytes.ts';
 import { type Inspector, needMore } from './socket.ts';
 
 const maxRequestLine = 8192;

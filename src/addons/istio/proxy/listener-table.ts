@@ -1,6 +1,6 @@
 // Selects the listener and the filter chain for a connection.
 
-import { cidrContains, parseCidrBlock, parseIp } from '../../../api/util/ip.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../../kubernetes/api/util/ip.ts';
 import type { Listener, RouteMatch } from '../../routing/model.ts';
 import { selectByDomain } from '../../routing/route-table.ts';
 import type { FilterChain, HttpProxy, MeshListener, MeshProxyConfig, TcpProxy } from './config.ts';

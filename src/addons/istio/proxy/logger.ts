@@ -1,7 +1,7 @@
 // Envoy's component loggers. At the level debug, each prints the decisions of its component.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { HttpError } from '../../../lib/http/message.ts';
+import { HttpError } from '../../../base/lib/http/message.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Decision, RequestRecord } from '../../routing/request-record.ts';
 
 const levels = ['trace', 'debug', 'info', 'warning', 'warn', 'error', 'critical', 'off'];

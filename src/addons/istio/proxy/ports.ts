@@ -1,9 +1,9 @@
 // The ports on which a proxy accepts traffic: a sidecar's two capture ports, or a gateway's listeners.
 
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
-import type { Duplex } from '../../../lib/socket.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
 import { proxyPorts } from '../api/names.ts';
 import type { Direction, MeshListener } from './config.ts';
 import { DownstreamConnection } from './connection.ts';

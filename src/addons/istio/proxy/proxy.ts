@@ -1,10 +1,10 @@
 // Assembles an istio-proxy from the routing engine, the filters and its ports.
 
-import { sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { pathOf, textResponse } from '../../../lib/http/message.ts';
-import { type HttpHandler, serveHttp } from '../../../lib/http/server.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type HttpHandler, serveHttp } from '../../../base/lib/http/server.ts';
 import type { ConfigResponse } from '../../routing/config-protocol.ts';
 import { corsFilter } from '../../routing/cors.ts';
 import type { Counters } from '../../routing/counters.ts';

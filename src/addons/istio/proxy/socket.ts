@@ -1,7 +1,7 @@
 // A connection whose first bytes can be inspected before it is handed on, and which can be reset while it is in use.
 
-import { concat } from '../../../lib/encoding/bytes.ts';
-import type { Duplex } from '../../../lib/socket.ts';
+import { concat } from '../../../base/lib/encoding/bytes.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
 
 export const needMore = Symbol('need more bytes');
 

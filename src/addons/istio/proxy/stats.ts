@@ -1,6 +1,6 @@
 // A proxy's statistics, under Envoy's names.
 
-import { formatFamily, formatLabels } from '../../../lib/exposition.ts';
+import { formatFamily, formatLabels } from '../../../base/lib/exposition.ts';
 import type { Resource } from '../../routing/circuit-breaker.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';
 import type { Upstream } from '../../routing/upstream.ts';

@@ -1,13 +1,13 @@
 // Envoy's TCP proxy: picks an endpoint and copies bytes in both directions, with backpressure and half-close.
 
-import { type Clock, timeoutSignal } from '../../../env/clock.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { forEachChunk } from '../../../lib/http/body.ts';
-import { formatAddress } from '../../../lib/http/client.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
+import { type Clock, timeoutSignal } from '../../../base/env/clock.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { forEachChunk } from '../../../base/lib/http/body.ts';
+import { formatAddress } from '../../../base/lib/http/client.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
 import { pickBackend, recordCluster } from '../../routing/destination.ts';
 import type { Endpoint } from '../../routing/model.ts';
 import type { Attempt, RequestRecord, ResponseFlag } from '../../routing/request-record.ts';

@@ -1,12 +1,12 @@
 import { Duplex as NodeDuplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { streamOf, toBytes } from '../../../lib/encoding/bytes.ts';
-import { readText } from '../../../lib/http/body.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
-import type { Duplex } from '../../../lib/socket.ts';
-import { acceptTls, type ConnectOptions, connectTls } from '../../../lib/tls/index.ts';
-import { issueCertificate } from '../../../lib/tls/testing/certificates.ts';
+import { streamOf, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { readText } from '../../../base/lib/http/body.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import { acceptTls, type ConnectOptions, connectTls } from '../../../base/lib/tls/index.ts';
+import { issueCertificate } from '../../../base/lib/tls/testing/certificates.ts';
 import type { UpstreamTls } from '../../routing/model.ts';
 import { inspectHttp, inspectTls } from './inspectors.ts';
 import { needMore } from './socket.ts';

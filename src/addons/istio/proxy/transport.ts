@@ -1,13 +1,13 @@
 // TLS on a proxy's connections: to istiod, to upstream endpoints, and from the clients of a gateway.
 
-import { isIp } from '../../../api/names.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Env } from '../../../env/env.ts';
-import { validationDates } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
-import type { Duplex } from '../../../lib/socket.ts';
-import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/index.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import { acceptTls, connectTls, type TlsConnection } from '../../../base/lib/tls/index.ts';
+import { isIp } from '../../../kubernetes/api/names.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { type ControllerClient, controllerClient } from '../../routing/controller-client.ts';
 import type { UpstreamTls } from '../../routing/model.ts';
 import { type Connector, tlsModeOf } from '../../routing/upstream.ts';

@@ -1,6 +1,6 @@
 // The files that stand in for an Istio release in a scenario.
 
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
 import { launcherOf, placeholderFor } from '../../installer.ts';
 import { version } from '../images.ts';
 import { completionScript, legacySidecarsMark, profiles } from './names.ts';

@@ -1,6 +1,6 @@
 // Our own manifests for the sample applications, under the paths and object names that Istio's tasks use.
 
-import type { Container } from '../../../api/generated/types.ts';
+import type { Container } from '../../../kubernetes/api/generated/types.ts';
 
 interface App {
   name: string;

@@ -1,13 +1,13 @@
 // istiod's certificate authority. It signs with the administrator's Secret "cacerts", or else with a self-signed root
 // that all replicas share through "istio-ca-secret". Both are read once, at start.
 
-import type { Secret } from '../../../api/generated/types.ts';
-import { isAlreadyExists, isConflict, isNotFound, secrets } from '../../../client/index.ts';
-import { isNotYetValid, validationDates } from '../../../lib/async/date-steps.ts';
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { HttpError } from '../../../lib/http/message.ts';
-import { type KeyPair, keyPairError } from '../../../lib/tls/index.ts';
+import { isNotYetValid, validationDates } from '../../../base/lib/async/date-steps.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { HttpError } from '../../../base/lib/http/message.ts';
+import { type KeyPair, keyPairError } from '../../../base/lib/tls/index.ts';
+import type { Secret } from '../../../kubernetes/api/generated/types.ts';
+import { isAlreadyExists, isConflict, isNotFound, secrets } from '../../../kubernetes/client/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import type { CertificateRequest, CertificateResponse } from './ca-protocol.ts';
 import { createRoot, inspectCertificate, signCsr } from './pki.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KubernetesObject } from '../../../client/index.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 import { defaultMeshConfig, istioResources } from '../api/index.ts';
 import { authorize } from '../api/security/authorize.ts';
 import { securityConfigFor } from '../api/security/select.ts';

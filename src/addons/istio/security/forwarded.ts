@@ -1,11 +1,11 @@
 // X-Forwarded-Client-Cert and X-Forwarded-For. Neither is ever a source of identity for this proxy.
 
-import { parseIp } from '../../../api/util/ip.ts';
-import { withCrypto } from '../../../env/crypto.ts';
-import { hexOf } from '../../../lib/encoding/bytes.ts';
-import { fieldValue } from '../../../lib/http/head.ts';
-import type { HttpHeaders } from '../../../lib/http/message.ts';
-import type { TlsConnection } from '../../../lib/tls/index.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { hexOf } from '../../../base/lib/encoding/bytes.ts';
+import { fieldValue } from '../../../base/lib/http/head.ts';
+import type { HttpHeaders } from '../../../base/lib/http/message.ts';
+import type { TlsConnection } from '../../../base/lib/tls/index.ts';
+import { parseIp } from '../../../kubernetes/api/util/ip.ts';
 import type { Downstream } from '../proxy/hooks.ts';
 import { certificatePem } from './pki.ts';
 

@@ -1,9 +1,9 @@
 // The security services of istiod: the CA, its own TLS certificate, and each proxy's security configuration.
 
-import { readJson } from '../../../lib/http/body.ts';
-import { type HttpRequest, type HttpResponse, jsonResponse } from '../../../lib/http/message.ts';
-import type { ConnectionInfo, Duplex } from '../../../lib/socket.ts';
-import { acceptTls, type KeyPair } from '../../../lib/tls/index.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { type HttpRequest, type HttpResponse, jsonResponse } from '../../../base/lib/http/message.ts';
+import type { ConnectionInfo, Duplex } from '../../../base/lib/socket.ts';
+import { acceptTls, type KeyPair } from '../../../base/lib/tls/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { istioResources, type MeshConfig, type Workload } from '../api/index.ts';
 import { compileRequestAuthentication, keysUrlOf } from '../api/security/compile.ts';

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { sleep } from '../../../env/clock.ts';
-import { jsonResponse } from '../../../lib/http/message.ts';
-import { TestNetwork } from '../../../lib/http/testing/test-network.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { jsonResponse } from '../../../base/lib/http/message.ts';
+import { TestNetwork } from '../../../base/lib/http/testing/test-network.ts';
 import { policySource } from '../api/security/config.ts';
 import { JwksResolver } from './jwks-resolver.ts';
 

@@ -1,13 +1,13 @@
 // Fetches the key sets that RequestAuthentications refer to, so that proxies receive them inline. A failed refresh
 // keeps the previous keys.
 
-import { parseIp } from '../../../api/util/ip.ts';
-import { sleep, timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { discard, readJson } from '../../../lib/http/body.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { sleep, timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { discard, readJson } from '../../../base/lib/http/body.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { parseIp } from '../../../kubernetes/api/util/ip.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { jwksAdvice, keysUrlOf } from '../api/security/compile.ts';
 import type { JwtProvider } from '../api/security/config.ts';

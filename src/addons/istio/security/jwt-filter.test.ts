@@ -1,6 +1,6 @@
 import { exportJWK, generateKeyPair, generateSecret, SignJWT, UnsecuredJWT } from 'jose';
 import { expect, test } from 'vitest';
-import { type HeadersInit, HttpHeaders } from '../../../lib/http/message.ts';
+import { type HeadersInit, HttpHeaders } from '../../../base/lib/http/message.ts';
 import type { JwtRule } from '../api/index.ts';
 import { compileRequestAuthentication } from '../api/security/compile.ts';
 import { authenticateRequest } from './jwt-filter.ts';

@@ -1,10 +1,10 @@
 // RequestAuthentication: finds a request's tokens, rejects invalid ones and passes claims on. A request without a token
 // is accepted; only an AuthorizationPolicy can require one.
 
-import type { ValidationDates } from '../../../lib/async/date-steps.ts';
-import { base64OfBytes } from '../../../lib/encoding/base64.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { fieldValue, isTransportField, isValidField } from '../../../lib/http/head.ts';
+import type { ValidationDates } from '../../../base/lib/async/date-steps.ts';
+import { base64OfBytes } from '../../../base/lib/encoding/base64.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { fieldValue, isTransportField, isValidField } from '../../../base/lib/http/head.ts';
 import {
   type HttpHeaders,
   type HttpRequest,
@@ -12,7 +12,7 @@ import {
   pathOf,
   queryOf,
   textResponse,
-} from '../../../lib/http/message.ts';
+} from '../../../base/lib/http/message.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import { type Claims, claimAt } from '../api/security/attributes.ts';
 import type { JwtProvider } from '../api/security/config.ts';

@@ -1,11 +1,11 @@
 // Verifies a JWT. jose checks the signature; claims are checked in Envoy's order and reported with its messages.
 
 import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK, type JWTPayload } from 'jose';
-import { withCrypto } from '../../../env/crypto.ts';
-import { isNotYetValid, type ValidationDates } from '../../../lib/async/date-steps.ts';
-import { attempt, messageOf } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
-import type { Result } from '../../../lib/result.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { isNotYetValid, type ValidationDates } from '../../../base/lib/async/date-steps.ts';
+import { attempt, messageOf } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { Result } from '../../../base/lib/result.ts';
 import type { JwtProvider } from '../api/security/config.ts';
 
 const clockSkewSeconds = 60;

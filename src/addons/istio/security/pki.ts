@@ -1,10 +1,10 @@
 // Keys, signing requests and certificates, all in PEM. New keys are ECDSA P-256, which is far faster to generate than
 // upstream's RSA. Each exported function is one `withCrypto` call, and those must not nest.
 
-import '../../../lib/reflect-metadata.ts';
+import '../../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
-import { withCrypto } from '../../../env/crypto.ts';
-import type { KeyPair } from '../../../lib/tls/index.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import type { KeyPair } from '../../../base/lib/tls/index.ts';
 
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const day = 86_400_000;

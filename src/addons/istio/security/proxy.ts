@@ -1,11 +1,11 @@
 // The security extension of istio-proxy: mutual TLS, then JWT authentication, then authorization.
 // Invariant: a peer's identity comes only from its verified certificate.
 
-import { validationDates } from '../../../lib/async/date-steps.ts';
-import { resetDuplex } from '../../../lib/http/connection.ts';
-import { pathOf } from '../../../lib/http/message.ts';
-import { TlsError } from '../../../lib/tls/errors.ts';
-import { acceptTls, connectTls, type TlsConnection } from '../../../lib/tls/index.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { resetDuplex } from '../../../base/lib/http/connection.ts';
+import { pathOf } from '../../../base/lib/http/message.ts';
+import { TlsError } from '../../../base/lib/tls/errors.ts';
+import { acceptTls, connectTls, type TlsConnection } from '../../../base/lib/tls/index.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import { LocalReply } from '../../routing/local-reply.ts';
 import { normalizeTarget } from '../../routing/transform.ts';

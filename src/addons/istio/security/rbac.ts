@@ -1,6 +1,6 @@
 // Applies AuthorizationPolicies to requests and TCP connections, and records the decisions.
 
-import { type HttpRequest, pathOf } from '../../../lib/http/message.ts';
+import { type HttpRequest, pathOf } from '../../../base/lib/http/message.ts';
 import type { Exchange } from '../../routing/exchange.ts';
 import { LocalReply } from '../../routing/local-reply.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';

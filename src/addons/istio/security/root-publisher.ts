@@ -7,7 +7,7 @@ import {
   isNotFound,
   namespaces,
   referenceTo,
-} from '../../../client/index.ts';
+} from '../../../kubernetes/client/index.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 
 const name = 'istio-ca-root-cert';

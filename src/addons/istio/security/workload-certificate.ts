@@ -1,11 +1,11 @@
 // A proxy's certificate. It is replaced, along with its key, at half of its lifetime on the cluster's clock. While
 // istiod is unreachable the old one stays in use, until peers reject it as expired.
 
-import { rfc3339, sleep } from '../../../env/clock.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import type { KeyPair } from '../../../lib/tls/index.ts';
+import { rfc3339, sleep } from '../../../base/env/clock.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import type { KeyPair } from '../../../base/lib/tls/index.ts';
 import type { SecurityConfig } from '../api/security/config.ts';
 import type { ProxyContext } from '../proxy/hooks.ts';
 import { type CertificateRequest, type CertificateResponse, certificatePath } from './ca-protocol.ts';

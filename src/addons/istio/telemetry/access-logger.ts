@@ -1,8 +1,8 @@
 // Writes a proxy's access logs. Each write is a call into the emulator, so lines that follow closely are batched.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { accessLogLine, type LogEntry } from '../../routing/access-log.ts';
 import type { AccessLogConfig } from './config.ts';
 

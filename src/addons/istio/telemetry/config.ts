@@ -1,7 +1,7 @@
 // Computes a proxy's telemetry settings from the mesh configuration and the Telemetry objects that apply to its pod.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { defaultJsonFormat, type LogFormat } from '../../routing/access-log.ts';
 import { type MeshConfig, type Telemetry, workloadOf } from '../api/index.ts';
 import { type PeerWorkload, peerWorkloadOf } from '../api/records.ts';

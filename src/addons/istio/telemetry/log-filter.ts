@@ -1,9 +1,9 @@
 // The CEL filter of an access log, over Envoy's request attributes.
 
-import { compile, environmentOf } from '../../../api/cel/index.ts';
-import { dynType } from '../../../api/cel/types.ts';
-import { fromJson } from '../../../api/cel/values.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { compile, environmentOf } from '../../../kubernetes/api/cel/index.ts';
+import { dynType } from '../../../kubernetes/api/cel/types.ts';
+import { fromJson } from '../../../kubernetes/api/cel/values.ts';
 import type { LogEntry } from '../../routing/access-log.ts';
 import { isTcp } from '../api/records.ts';
 

@@ -1,7 +1,7 @@
 // Istio's standard metrics, in the Prometheus text format.
 
-import { formatFamily, formatLabels, Histogram } from '../../../lib/exposition.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
+import { formatFamily, formatLabels, Histogram } from '../../../base/lib/exposition.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
 import { endsOf, isTcp, type MeshRecord, sideOf, type TrafficEnd } from '../api/records.ts';
 
 /** The limit for each metric. Further label sets share one series, so that sums stay correct. */

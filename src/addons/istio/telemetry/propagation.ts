@@ -1,7 +1,7 @@
 // The headers that carry telemetry between proxies: B3 and W3C trace context, and the client's metadata.
 
-import { type Random, randomHex } from '../../../env/random.ts';
-import type { HttpHeaders } from '../../../lib/http/message.ts';
+import { type Random, randomHex } from '../../../base/env/random.ts';
+import type { HttpHeaders } from '../../../base/lib/http/message.ts';
 import type { MeshRecord, SpanContext } from '../api/records.ts';
 
 const traceIdPattern = /^(?!0+$)(?:[\da-f]{16}){1,2}$/;

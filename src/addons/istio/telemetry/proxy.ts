@@ -1,7 +1,7 @@
 // istio-proxy's telemetry extension: turns each request record into a span, metrics, log lines and a stored record.
 
-import { randomHex } from '../../../env/random.ts';
-import { HttpHeaders, jsonResponse, queryOf } from '../../../lib/http/message.ts';
+import { randomHex } from '../../../base/env/random.ts';
+import { HttpHeaders, jsonResponse, queryOf } from '../../../base/lib/http/message.ts';
 import type { RequestRecord } from '../../routing/request-record.ts';
 import { type MeshRecord, type Peer, sideOf } from '../api/records.ts';
 import type { ProxyContext, ProxyTelemetry } from '../proxy/hooks.ts';

@@ -1,11 +1,11 @@
 // A proxy's recent records and traffic counts. The counts are separate, so they stay exact when records are evicted.
 // Watchers have a cursor but no queue: a slow watcher skips records. Without watchers, nothing is sent.
 
-import { type Clock, sleep } from '../../../env/clock.ts';
-import type { Env } from '../../../env/env.ts';
-import { randomHex } from '../../../env/random.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { setNewest } from '../../../lib/set-newest.ts';
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { randomHex } from '../../../base/env/random.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { setNewest } from '../../../base/lib/set-newest.ts';
 import {
   bucketDuration,
   endsOf,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { seededRandom } from '../../../env/random.ts';
-import { HttpHeaders } from '../../../lib/http/message.ts';
+import { seededRandom } from '../../../base/env/random.ts';
+import { HttpHeaders } from '../../../base/lib/http/message.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { accessLogLine, defaultJsonFormat } from '../../routing/access-log.ts';
 import { defaultMeshConfig, type MeshConfig, type Telemetry } from '../api/index.ts';
 import type { MeshRecord } from '../api/records.ts';

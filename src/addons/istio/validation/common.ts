@@ -1,7 +1,7 @@
 // Checks that several kinds share. Messages are upstream's, so that searching for one finds its explanation.
 
-import { isDns1123Label, isIp, isQualifiedName, isValidLabelValue, parseCidr } from '../../../api/names.ts';
-import { quote } from '../../../api/status.ts';
+import { isDns1123Label, isIp, isQualifiedName, isValidLabelValue, parseCidr } from '../../../kubernetes/api/names.ts';
+import { quote } from '../../../kubernetes/api/status.ts';
 
 /** Yields each error as a string, and each warning as an object. */
 export type Findings = Generator<string | { warning: string }>;

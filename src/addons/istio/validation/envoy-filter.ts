@@ -1,7 +1,7 @@
 // Validates the local rate limits of an EnvoyFilter, and warns about everything else in it.
 
-import { notActedOn } from '../../../api/support/warnings.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { notActedOn } from '../../../kubernetes/api/support/warnings.ts';
 import type { EnvoyFilter } from '../api/index.ts';
 import { unenforceableChecks } from '../api/security/extensions.ts';
 import { ignoredFields, localRateLimitsOf, parseLocalRateLimit, protoField } from '../model/local-rate-limit.ts';

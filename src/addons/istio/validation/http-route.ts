@@ -1,6 +1,6 @@
 // Validates one HTTP rule of a VirtualService.
 
-import { quote } from '../../../api/status.ts';
+import { quote } from '../../../kubernetes/api/status.ts';
 import { regexError } from '../../routing/regex.ts';
 import type {
   Destination,

@@ -1,7 +1,7 @@
 // Validates DestinationRule, Gateway, ServiceEntry and Sidecar.
 
-import { isIp } from '../../../api/names.ts';
-import { quote } from '../../../api/status.ts';
+import { isIp } from '../../../kubernetes/api/names.ts';
+import { quote } from '../../../kubernetes/api/status.ts';
 import {
   type ClientTlsSettings,
   type DestinationRule,

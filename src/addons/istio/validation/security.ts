@@ -1,7 +1,7 @@
 // Validates the kinds of security.istio.io.
 
-import { isIp, parseCidr } from '../../../api/names.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { isIp, parseCidr } from '../../../kubernetes/api/names.ts';
 import type {
   AuthorizationPolicy,
   AuthorizationRule,

@@ -1,7 +1,7 @@
 // Warnings about kinds and fields that are accepted and have no effect. docs/reference/differences.md lists them too.
 
-import { notActedOn } from '../../../api/support/warnings.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { notActedOn } from '../../../kubernetes/api/support/warnings.ts';
 import type { IstioObject } from '../api/index.ts';
 import { unenforceableChecks } from '../api/security/extensions.ts';
 import type { Kind } from '../kinds.ts';

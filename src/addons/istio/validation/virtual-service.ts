@@ -1,6 +1,6 @@
 // Validates a VirtualService.
 
-import { quote } from '../../../api/status.ts';
+import { quote } from '../../../kubernetes/api/status.ts';
 import { hostCovers, hostsOverlap, type L4Route, meshGateway, type VirtualService } from '../api/index.ts';
 import { checkExportTo, checkHost, checkLabels, checkPort, checkSubnet, type Findings, isLabel } from './common.ts';
 import { checkDestinations, checkHttpRoute } from './http-route.ts';

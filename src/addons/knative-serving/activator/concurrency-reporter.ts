@@ -1,7 +1,7 @@
 // Reports the load of each Revision to the autoscaler: its first request at once, so that a cold start does not wait,
 // and then every second until it is idle. Upstream: pkg/activator/handler/concurrency_reporter.go.
 
-import { type Clock, sleep } from '../../../env/clock.ts';
+import { type Clock, sleep } from '../../../base/env/clock.ts';
 import type { Stat } from '../queue/protocol.ts';
 import { RequestStats } from '../queue/request-stats.ts';
 

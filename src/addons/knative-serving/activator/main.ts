@@ -1,14 +1,14 @@
 // The activator pod: receives the requests of Revisions in Proxy mode, holds them until a pod has capacity, and reports
 // them to the autoscaler. Upstream: cmd/activator and pkg/activator/handler.
 
-import { slowStartClock } from '../../../api/helpers/slow-start-clock.ts';
-import { type KubernetesObject, keyOf, pods } from '../../../client/index.ts';
-import { sleep, timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { discard } from '../../../lib/http/body.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { hostnameOf, textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { sleep, timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { discard } from '../../../base/lib/http/body.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { hostnameOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
+import { slowStartClock } from '../../../kubernetes/api/helpers/slow-start-clock.ts';
+import { type KubernetesObject, keyOf, pods } from '../../../kubernetes/client/index.ts';
 import type { Program } from '../../addon.ts';
 import { type AddonContext, runControllers } from '../../shared/run-controllers.ts';
 import { labelKeys, namespaceHeader, revisionHeader } from '../api/names.ts';

@@ -2,13 +2,13 @@
 // not Ready yet are probed directly, which is faster than waiting for the kubelet.
 // Upstream: pkg/activator/net/revision_backends.go.
 
-import type { Endpoints } from '../../../api/generated/types.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep, timeoutSignal } from '../../../env/clock.ts';
-import type { Random } from '../../../env/random.ts';
-import { readText } from '../../../lib/http/body.ts';
-import { ConnectError, type HttpClient } from '../../../lib/http/client.ts';
-import { HttpError, HttpHeaders, type HttpRequest, type HttpResponse } from '../../../lib/http/message.ts';
+import { sleep, timeoutSignal } from '../../../base/env/clock.ts';
+import type { Random } from '../../../base/env/random.ts';
+import { readText } from '../../../base/lib/http/body.ts';
+import { ConnectError, type HttpClient } from '../../../base/lib/http/client.ts';
+import { HttpError, HttpHeaders, type HttpRequest, type HttpResponse } from '../../../base/lib/http/message.ts';
+import type { Endpoints } from '../../../kubernetes/api/generated/types.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Revision } from '../api/types.ts';
 import type { Exchange } from '../queue/forward.ts';
 import { probeHeader, servingPort } from '../queue/protocol.ts';

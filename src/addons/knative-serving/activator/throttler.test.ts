@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seededRandom } from '../../../env/random.ts';
+import { seededRandom } from '../../../base/env/random.ts';
 import { Throttler } from './throttler.ts';
 
 const { signal } = new AbortController();

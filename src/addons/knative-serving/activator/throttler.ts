@@ -1,6 +1,6 @@
 // Assigns a Revision's requests to pods with free capacity, and queues the rest. Upstream: pkg/activator/net.
 
-import { type Random, randomInt } from '../../../env/random.ts';
+import { type Random, randomInt } from '../../../base/env/random.ts';
 import { Breaker } from '../queue/breaker.ts';
 
 const queueDepth = 10_000;

@@ -1,7 +1,7 @@
 // Knative's conditions: Ready summarizes a fixed set of dependent conditions, and any others are informational.
 // Upstream: knative.dev/pkg/apis ConditionSet.
 
-import { rfc3339 } from '../../../env/clock.ts';
+import { rfc3339 } from '../../../base/env/clock.ts';
 import type { Condition, KnativeObject } from './types.ts';
 
 export type State = Pick<Condition, 'status' | 'reason' | 'message'>;

@@ -1,6 +1,6 @@
 // Default values of Revisions and traffic targets. The functions modify their argument.
 
-import type { Container, ObjectMeta, Probe, Volume } from '../../../api/generated/types.ts';
+import type { Container, ObjectMeta, Probe, Volume } from '../../../kubernetes/api/generated/types.ts';
 import { type Config, withDefaultResources } from '../config/config.ts';
 import { expandTemplate } from '../config/template.ts';
 import type { RevisionSpec, Route } from './types.ts';

@@ -1,6 +1,6 @@
 // The namespaces, labels, annotations, headers and object names that the components of Knative Serving share.
 
-import { crc32 } from '../../../lib/encoding/checksum.ts';
+import { crc32 } from '../../../base/lib/encoding/checksum.ts';
 
 export const systemNamespace = 'knative-serving';
 export const gatewayNamespace = 'kourier-system';

@@ -1,6 +1,6 @@
 // The API resources of Knative Serving.
 
-import type { KubernetesObject, Resource } from '../../../client/index.ts';
+import type { KubernetesObject, Resource } from '../../../kubernetes/client/index.ts';
 import type {
   ClusterDomainClaim,
   Configuration,

@@ -1,7 +1,7 @@
 // The kinds of Knative Serving, with upstream's field names.
 
-import type { ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
-import type { KubernetesObject } from '../../../client/index.ts';
+import type { ObjectMeta, PodSpec } from '../../../kubernetes/api/generated/types.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 
 export interface Condition {
   type: string;

@@ -1,8 +1,8 @@
 // Validates the autoscaling.knative.dev annotations and merges them with config-autoscaler.
 // Upstream: pkg/apis/autoscaling and pkg/reconciler/autoscaling/resources.
 
-import { formatDuration, parseDuration } from '../../../lib/go-duration.ts';
-import { maxInt32 } from '../../../lib/integer-limits.ts';
+import { formatDuration, parseDuration } from '../../../base/lib/go-duration.ts';
+import { maxInt32 } from '../../../base/lib/integer-limits.ts';
 import {
   type AutoscalerConfig,
   hpaClass,

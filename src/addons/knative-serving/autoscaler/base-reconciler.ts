@@ -1,7 +1,14 @@
 // What the reconcilers of the KPA and HPA classes share. Upstream: pkg/reconciler/autoscaling/reconciler.go.
 
-import { configMaps, deployments, keyOf, pods, type ReconcileContext, referenceTo } from '../../../client/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import {
+  configMaps,
+  deployments,
+  keyOf,
+  pods,
+  type ReconcileContext,
+  referenceTo,
+} from '../../../kubernetes/client/index.ts';
 import { ensureOwned, ensureStatus } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { conditionOf, nextConditions, pending, satisfied } from '../api/conditions.ts';

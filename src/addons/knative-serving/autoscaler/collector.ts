@@ -3,9 +3,9 @@
 // Each source's latest value holds until the next arrives. In a fast-forward, cluster seconds pass faster than the
 // network can deliver reports, and the gaps must not look like an absence of traffic.
 
-import type { Clock } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { Stat } from '../queue/protocol.ts';
 
 /** Reports from an overloaded node can be many seconds late. */

@@ -1,6 +1,6 @@
 // Parses and validates the config-autoscaler ConfigMap. Upstream: pkg/autoscaler/config.
 
-import { formatDuration, parseDuration } from '../../../lib/go-duration.ts';
+import { formatDuration, parseDuration } from '../../../base/lib/go-duration.ts';
 
 export const kpaClass = 'kpa.autoscaling.knative.dev';
 export const hpaClass = 'hpa.autoscaling.knative.dev';

@@ -1,7 +1,7 @@
 // Computes how many pods a Revision's load needs, in stable or panic mode. scale-plan.ts then applies the bounds and
 // the rules for scaling to zero. Upstream: pkg/autoscaler/scaling/autoscaler.go.
 
-import { formatDuration } from '../../../lib/go-duration.ts';
+import { formatDuration } from '../../../base/lib/go-duration.ts';
 import type { ScaleDownBlocker } from '../api/autoscaler-report.ts';
 import type { AutoscalingSettings } from './annotations.ts';
 import { TimeWindow } from './time-window.ts';

@@ -1,9 +1,9 @@
 // Reconciles PodAutoscalers of the HPA class by delegating to a HorizontalPodAutoscaler, which never scales to zero.
 // Upstream: pkg/reconciler/autoscaling/hpa.
 
-import type { V2HorizontalPodAutoscalerSpec, V2MetricSpec } from '../../../api/generated/types.ts';
-import { horizontalPodAutoscalers, referenceTo } from '../../../client/index.ts';
-import { maxInt32 } from '../../../lib/integer-limits.ts';
+import { maxInt32 } from '../../../base/lib/integer-limits.ts';
+import type { V2HorizontalPodAutoscalerSpec, V2MetricSpec } from '../../../kubernetes/api/generated/types.ts';
+import { horizontalPodAutoscalers, referenceTo } from '../../../kubernetes/client/index.ts';
 import { ensureOwned } from '../../shared/owned.ts';
 import { type AddonContext, ownerKey } from '../../shared/run-controllers.ts';
 import { satisfied } from '../api/conditions.ts';

@@ -1,13 +1,13 @@
 // Reconciles PodAutoscalers of the KPA class: carries out each RevisionScaler's plan, and maintains its Metric.
 // Upstream: pkg/reconciler/autoscaling/kpa and pkg/reconciler/metric.
 
-import { keyOf, type ReconcileContext } from '../../../client/index.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { nanosecondsPerMs } from '../../../lib/go-duration.ts';
-import { readJson } from '../../../lib/http/body.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { maxInt32 } from '../../../lib/integer-limits.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { nanosecondsPerMs } from '../../../base/lib/go-duration.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { maxInt32 } from '../../../base/lib/integer-limits.ts';
+import { keyOf, type ReconcileContext } from '../../../kubernetes/client/index.ts';
 import { ensureOwned, ensureStatus } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { failed, nextConditions, satisfied } from '../api/conditions.ts';

@@ -1,9 +1,9 @@
 // The autoscaler pod: the PodAutoscaler and ServerlessService controllers, and a port that takes the activators'
 // statistics and serves each Revision's history. Upstream: cmd/autoscaler and cmd/autoscaler-hpa.
 
-import { readJson } from '../../../lib/http/body.ts';
-import { type HttpRequest, jsonResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
-import { serveHttp } from '../../../lib/http/server.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { type HttpRequest, jsonResponse, pathOf, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import { serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { autoscalerPort, isStat, type StatMessage, statsPath } from '../queue/protocol.ts';

@@ -1,6 +1,6 @@
 // The permissions of the autoscaler and the activator.
 
-import type { PolicyRule } from '../../../api/generated/types.ts';
+import type { PolicyRule } from '../../../kubernetes/api/generated/types.ts';
 
 const read = ['get', 'list', 'watch'];
 const write = [...read, 'create', 'update', 'patch', 'delete'];

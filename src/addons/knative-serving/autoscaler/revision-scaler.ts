@@ -2,8 +2,8 @@
 // when the plan changes. It stops while the Revision is idle at zero pods. Upstream:
 // pkg/autoscaler/scaling/multiscaler.go.
 
-import { type Cancel, every } from '../../../env/clock.ts';
-import { instantOf, monotonic, skippedMs } from '../../../lib/async/date-steps.ts';
+import { type Cancel, every } from '../../../base/env/clock.ts';
+import { instantOf, monotonic, skippedMs } from '../../../base/lib/async/date-steps.ts';
 import type { AutoscalerReport, AutoscalerSample } from '../api/autoscaler-report.ts';
 import { conditionOf } from '../api/conditions.ts';
 import { labelKeys } from '../api/names.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { slowStart } from '../../../api/testing/slow-start.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { slowStart } from '../../../kubernetes/api/testing/slow-start.ts';
 import type { PodAutoscaler } from '../api/types.ts';
 import { autoscalingSettings } from './annotations.ts';
 import { parseAutoscalerConfig } from './config.ts';

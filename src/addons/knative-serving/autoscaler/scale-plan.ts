@@ -2,10 +2,10 @@
 // stages: the PodAutoscaler becomes inactive, the activator takes over, and the grace period passes.
 // Upstream: pkg/reconciler/autoscaling/kpa.
 
-import { slowStartDelay } from '../../../api/emulation.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { dateAfter, type Instant } from '../../../lib/async/date-steps.ts';
-import { formatDuration, parseDuration } from '../../../lib/go-duration.ts';
+import { dateAfter, type Instant } from '../../../base/lib/async/date-steps.ts';
+import { formatDuration, parseDuration } from '../../../base/lib/go-duration.ts';
+import { slowStartDelay } from '../../../kubernetes/api/emulation.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { ScaleDownBlocker } from '../api/autoscaler-report.ts';
 import { conditionOf, failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { annotationKeys } from '../api/names.ts';

@@ -1,11 +1,11 @@
 // Parses the ConfigMaps config-* of the knative-serving namespace, and keeps their last valid contents.
 
-import type { ConfigMap, ResourceRequirements } from '../../../api/generated/types.ts';
-import { isDns1123Subdomain } from '../../../api/names.ts';
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import type { SharedInformer } from '../../../client/index.ts';
-import { messageOf, withErrorContext } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { messageOf, withErrorContext } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { ConfigMap, ResourceRequirements } from '../../../kubernetes/api/generated/types.ts';
+import { isDns1123Subdomain } from '../../../kubernetes/api/names.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import type { SharedInformer } from '../../../kubernetes/client/index.ts';
 import { defaultDomain } from '../api/names.ts';
 import { parseAutoscalerConfig } from '../autoscaler/config.ts';
 import { type Setting, settings } from './settings.ts';

@@ -1,8 +1,8 @@
 // The keys of Knative's ConfigMaps that have an effect, each with its default and its parser.
 
-import { isDns1123Label, isDns1123Subdomain } from '../../../api/names.ts';
-import { canonicalQuantity } from '../../../api/quantity.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { isDns1123Label, isDns1123Subdomain } from '../../../kubernetes/api/names.ts';
+import { canonicalQuantity } from '../../../kubernetes/api/quantity.ts';
 import { ingressClass } from '../api/names.ts';
 import { imageOf } from '../images.ts';
 import { expandTemplate } from './template.ts';

@@ -1,7 +1,8 @@
 // The program of the net-kourier-controller pod. An Ingress becomes ready when its backends have endpoints and every
 // gateway pod has confirmed the configuration.
 
-import { semanticEqual } from '../../../client/equality.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import {
   endpointSlices,
   keyOf,
@@ -9,8 +10,7 @@ import {
   type ReconcileContext,
   secrets,
   services,
-} from '../../../client/index.ts';
-import { loadModule } from '../../../env/load-module.ts';
+} from '../../../kubernetes/client/index.ts';
 import type { Program } from '../../addon.ts';
 import { serveProxyConfigs } from '../../routing/config-server.ts';
 import type { ProxyConfig } from '../../routing/model.ts';
@@ -62,7 +62,7 @@ export const runKourier: Program = (env, host, apiServer) =>
         .list()
         .filter(({ metadata }) => metadata.annotations?.[annotationKeys.ingressClass] === ingressClass);
       const tls = ingresses.some(({ spec }) => spec?.tls?.length)
-        ? await loadModule(() => import('../../../lib/tls/index.ts'))
+        ? await loadModule(() => import('../../../base/lib/tls/index.ts'))
         : undefined;
       const { config, problems } = translate({
         ingresses,

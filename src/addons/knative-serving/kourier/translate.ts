@@ -1,8 +1,8 @@
 // Translates Knative's internal Ingresses into the gateway's configuration. A broken Ingress never affects another.
 
-import type { EndpointSlice, Service } from '../../../api/generated/types.ts';
-import { type Lister, referenceTo } from '../../../client/index.ts';
-import type { Result } from '../../../lib/result.ts';
+import type { Result } from '../../../base/lib/result.ts';
+import type { EndpointSlice, Service } from '../../../kubernetes/api/generated/types.ts';
+import { type Lister, referenceTo } from '../../../kubernetes/client/index.ts';
 import { serviceEndpoints } from '../../routing/endpoints.ts';
 import type {
   Backend,

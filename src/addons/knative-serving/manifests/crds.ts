@@ -1,6 +1,6 @@
 // The CustomResourceDefinitions, with upstream's names, categories and columns. The webhook does most validation.
 
-import type { Resource } from '../../../client/index.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
 import { type Column, crdManifest, type Schema, schema } from '../../shared/crd.ts';
 import * as api from '../api/resources.ts';
 import { kinds } from '../kinds.ts';

@@ -1,6 +1,6 @@
 // Everything that the add-on installs, under the names that Knative's documentation uses.
 
-import { clusterRoles, configMaps, serviceAccounts, services } from '../../../client/index.ts';
+import { clusterRoles, configMaps, serviceAccounts, services } from '../../../kubernetes/client/index.ts';
 import type { Manifest } from '../../addon.ts';
 import { configPort, proxyContainer } from '../../routing/proxy-container.ts';
 import {

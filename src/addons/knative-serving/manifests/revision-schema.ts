@@ -1,6 +1,6 @@
 // The schema of a Revision's spec, derived from the built-in PodSpec and the field mask.
 
-import { findType, type Scalar, type Shape } from '../../../api/schema/schema.ts';
+import { findType, type Scalar, type Shape } from '../../../kubernetes/api/schema/schema.ts';
 import { type Schema, schema } from '../../shared/crd.ts';
 import { fieldMask } from '../api/field-mask.ts';
 

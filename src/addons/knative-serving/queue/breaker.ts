@@ -1,7 +1,7 @@
 // A bounded first-in, first-out queue of requests that wait for capacity. Upstream: pkg/queue/breaker.go.
 
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { HttpError } from '../../../lib/http/message.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { HttpError } from '../../../base/lib/http/message.ts';
 
 export class Breaker<Slot> {
   readonly #depth: number;

@@ -1,6 +1,6 @@
 // The queue-proxy sidecar of a Revision's pods. Upstream: pkg/reconciler/revision/resources/queue.go.
 
-import type { Container, Lifecycle, Probe } from '../../../api/generated/types.ts';
+import type { Container, Lifecycle, Probe } from '../../../kubernetes/api/generated/types.ts';
 import { drainPath, probeHeader, queueAdminPort, queueMetricsPort, servingPort } from './protocol.ts';
 
 const defaultTimeoutSeconds = 300;

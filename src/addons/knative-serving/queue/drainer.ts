@@ -1,8 +1,8 @@
 // Keeps a terminating proxy serving until requests stop arriving, because its clients learn of the termination later.
 // Upstream: knative.dev/pkg/network/handlers Drainer.
 
-import { type Clock, sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
 
 export class Drainer {
   draining = false;

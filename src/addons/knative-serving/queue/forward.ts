@@ -1,11 +1,11 @@
 // The lifetime of a proxied request: a Revision's timeouts, error responses and cleanup.
 // Upstream: pkg/http/handler/timeout.go.
 
-import type { Clock } from '../../../env/clock.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { onResponseEnd } from '../../../lib/http/body.ts';
-import { HttpError, type HttpResponse, textResponse } from '../../../lib/http/message.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { onResponseEnd } from '../../../base/lib/http/body.ts';
+import { HttpError, type HttpResponse, textResponse } from '../../../base/lib/http/message.ts';
 import type { RevisionSpec } from '../api/types.ts';
 
 const defaultTimeoutSeconds = 300;

@@ -1,12 +1,12 @@
 // queue-proxy, the sidecar in front of every user container. It measures requests for the autoscaler, enforces
 // containerConcurrency and the timeouts, probes readiness and drains on termination. Upstream: pkg/queue/sharedmain.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep } from '../../../env/clock.ts';
-import type { Env } from '../../../env/env.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { jsonResponse, pathOf, textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { jsonResponse, pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { namespaceHeader, revisionHeader } from '../api/names.ts';
 import { Breaker } from './breaker.ts';
 import { Drainer } from './drainer.ts';

@@ -1,15 +1,15 @@
 // Runs the user container's readiness probe. A probe without periodSeconds is retried far more often than a kubelet
 // could, which shortens cold starts. Upstream: pkg/queue/readiness.
 
-import type { Probe } from '../../../api/generated/types.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep, timeoutSignal } from '../../../env/clock.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { discard } from '../../../lib/http/body.ts';
-import { HttpClient } from '../../../lib/http/client.ts';
-import { HttpHeaders } from '../../../lib/http/message.ts';
+import { sleep, timeoutSignal } from '../../../base/env/clock.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { discard } from '../../../base/lib/http/body.ts';
+import { HttpClient } from '../../../base/lib/http/client.ts';
+import { HttpHeaders } from '../../../base/lib/http/message.ts';
+import type { Probe } from '../../../kubernetes/api/generated/types.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 
 const pollTimeoutMs = 10_000;
 const retryIntervalMs = 50;
@@ -24,7 +24,7 @@ export function readinessProber(host: ContainerHost, probe: Probe, userPort: num
     signal: host.signal,
     async dial(ip, port, options) {
       if (httpGet?.scheme !== 'HTTPS') return host.dial(ip, port, options);
-      const { connectTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
+      const { connectTls } = await loadModule(() => import('../../../base/lib/tls/index.ts'));
       return connectTls(await host.dial(ip, port, options), {
         now: clock.now(),
         verify: 'none',

@@ -1,7 +1,7 @@
 // Measures concurrency and request rate between two reports, without timers. Upstream: networking/pkg/http/stats.
 
-import type { Clock } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
 import type { Stat } from './protocol.ts';
 
 const minActiveConcurrency = 0.001;

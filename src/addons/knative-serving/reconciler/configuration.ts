@@ -1,9 +1,9 @@
 // Creates a Revision for each generation of a Configuration, and tracks the latest one that is ready.
 
-import { semanticEqual } from '../../../client/equality.ts';
-import { isControlledBy, newControllerRef, referenceTo } from '../../../client/index.ts';
-import { rfc3339 } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { rfc3339 } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
+import { isControlledBy, newControllerRef, referenceTo } from '../../../kubernetes/client/index.ts';
 import { conditionOf, failed, isFailed, isReady, pending, type State, satisfied } from '../api/conditions.ts';
 import { annotationKeys, childName, labelKeys } from '../api/names.ts';
 import { configurations, revisions } from '../api/resources.ts';

@@ -1,9 +1,9 @@
 // Builds the Deployment of a Revision: the user's containers, followed by the queue-proxy sidecar.
 
-import type { Container, Deployment, ObjectMeta, PodSpec } from '../../../api/generated/types.ts';
-import { decodeTyped } from '../../../api/serializer/decode.ts';
-import type { Draft } from '../../../client/index.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import type { Container, Deployment, ObjectMeta, PodSpec } from '../../../kubernetes/api/generated/types.ts';
+import { decodeTyped } from '../../../kubernetes/api/serializer/decode.ts';
+import type { Draft } from '../../../kubernetes/client/index.ts';
 import { probeNames, servingContainer } from '../api/defaults.ts';
 import { annotationKeys, deploymentName, labelKeys } from '../api/names.ts';
 import type { Revision } from '../api/types.ts';

@@ -8,7 +8,7 @@ import {
   keyOf,
   referenceTo,
   services,
-} from '../../../client/index.ts';
+} from '../../../kubernetes/client/index.ts';
 import { ownerKey } from '../../shared/run-controllers.ts';
 import { failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { labelKeys, serviceHost } from '../api/names.ts';

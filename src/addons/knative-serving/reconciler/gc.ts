@@ -1,6 +1,6 @@
 // Deletes old Revisions that no Route refers to, according to config-gc.
 
-import { isControlledBy } from '../../../client/index.ts';
+import { isControlledBy } from '../../../kubernetes/client/index.ts';
 import { isObserved } from '../api/conditions.ts';
 import { annotationKeys, labelKeys } from '../api/names.ts';
 import { configurations, revisions } from '../api/resources.ts';

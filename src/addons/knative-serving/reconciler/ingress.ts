@@ -1,6 +1,6 @@
 // The parts of an internal Ingress that Routes and DomainMappings share.
 
-import type { KubernetesObject } from '../../../client/index.ts';
+import type { KubernetesObject } from '../../../kubernetes/client/index.ts';
 import { pending, type State } from '../api/conditions.ts';
 import { annotationKeys } from '../api/names.ts';
 import type { KnativeIngress } from '../api/types.ts';

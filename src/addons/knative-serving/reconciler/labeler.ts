@@ -1,8 +1,8 @@
 // Sets the routing state of Revisions: pending at first, active while a Route refers to them, and reserve afterwards.
 // A Revision in reserve scales to zero despite its minimum scale, and may be garbage collected.
 
-import { type KubernetesObject, keyOf, referenceTo } from '../../../client/index.ts';
-import { rfc3339 } from '../../../env/clock.ts';
+import { rfc3339 } from '../../../base/env/clock.ts';
+import { type KubernetesObject, keyOf, referenceTo } from '../../../kubernetes/client/index.ts';
 import { annotationKeys, labelKeys } from '../api/names.ts';
 import { configurations, revisions, routes } from '../api/resources.ts';
 import type { Revision } from '../api/types.ts';

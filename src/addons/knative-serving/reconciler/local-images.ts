@@ -1,8 +1,8 @@
 // Warns about Revisions whose image is in no registry. Upstream resolves every tag to a digest, and fails for those.
 
-import { localImageReason, portabilityInterval, portabilityReason } from '../../../api/portability.ts';
-import { events, namespacedKey, pods } from '../../../client/index.ts';
-import { parseImageReference } from '../../../cri/image-reference.ts';
+import { localImageReason, portabilityInterval, portabilityReason } from '../../../kubernetes/api/portability.ts';
+import { events, namespacedKey, pods } from '../../../kubernetes/client/index.ts';
+import { parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
 import { labelKeys } from '../api/names.ts';
 import { revisions } from '../api/resources.ts';
 import type { ServingContext } from './reconciler.ts';

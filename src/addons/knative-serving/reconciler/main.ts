@@ -1,6 +1,6 @@
 // The program of the controller pod.
 
-import { configMaps } from '../../../client/index.ts';
+import { configMaps } from '../../../kubernetes/client/index.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { systemNamespace } from '../api/names.ts';

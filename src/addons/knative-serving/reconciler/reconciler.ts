@@ -1,8 +1,10 @@
 // What Knative's reconcilers share: each is given an existing object, writes its children, and then its status.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { createMergePatch } from '../../../api/patch/index.ts';
-import { semanticEqual } from '../../../client/equality.ts';
+import type { DeleteReason } from '../../../base/env/intent.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
+import { createMergePatch } from '../../../kubernetes/api/patch/index.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import {
   ApiError,
   configMaps,
@@ -18,9 +20,7 @@ import {
   type Resource,
   referenceTo,
   type SharedInformer,
-} from '../../../client/index.ts';
-import type { DeleteReason } from '../../../env/intent.ts';
-import { messageOf } from '../../../lib/errors.ts';
+} from '../../../kubernetes/client/index.ts';
 import { ensureOwned, NotOwnedError } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { conditionOf, failed, isObserved, nextConditions, pending, type State } from '../api/conditions.ts';

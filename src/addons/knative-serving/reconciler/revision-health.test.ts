@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Deployment, Pod } from '../../../api/generated/types.ts';
+import type { Deployment, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { nextConditions } from '../api/conditions.ts';
 import type { PodAutoscaler, Revision } from '../api/types.ts';
 import { revisionHealth } from './revision-health.ts';

@@ -1,6 +1,6 @@
 // Derives a Revision's ContainerHealthy and ResourcesAvailable conditions from its pods, Deployment and PodAutoscaler.
 
-import type { Deployment, Pod } from '../../../api/generated/types.ts';
+import type { Deployment, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { conditionOf, failed, pending, type State, satisfied } from '../api/conditions.ts';
 import type { PodAutoscaler, Revision } from '../api/types.ts';
 

@@ -1,6 +1,6 @@
 // Gives each Revision a Deployment and a PodAutoscaler. Only the autoscaler changes the number of replicas.
 
-import { deployments, pods } from '../../../client/index.ts';
+import { deployments, pods } from '../../../kubernetes/client/index.ts';
 import { ownerKey } from '../../shared/run-controllers.ts';
 import { conditionOf, isFailed, pending } from '../api/conditions.ts';
 import { annotationKeys, deploymentName, labelKeys } from '../api/names.ts';

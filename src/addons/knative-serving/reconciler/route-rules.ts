@@ -1,7 +1,7 @@
 // Computes the host names of a Route and the Ingress rules for them.
 
-import type { Service } from '../../../api/generated/types.ts';
-import type { Lister } from '../../../client/index.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import type { Lister } from '../../../kubernetes/client/index.ts';
 import { clusterDomain, labelKeys, namespaceHeader, revisionHeader, serviceHost } from '../api/names.ts';
 import type { IngressPath, IngressRule, IngressSplit, Route, TrafficTarget } from '../api/types.ts';
 import type { Config } from '../config/config.ts';

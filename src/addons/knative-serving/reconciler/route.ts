@@ -1,9 +1,15 @@
 // Turns a Route into an internal Ingress, and into placeholder Services that resolve its names to the gateway.
 // While any target is not ready, the previous traffic assignment stays in effect.
 
-import type { Service } from '../../../api/generated/types.ts';
-import { isDns1123Subdomain } from '../../../api/names.ts';
-import { type Draft, isControlledBy, type KubernetesObject, keyOf, services } from '../../../client/index.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import { isDns1123Subdomain } from '../../../kubernetes/api/names.ts';
+import {
+  type Draft,
+  isControlledBy,
+  type KubernetesObject,
+  keyOf,
+  services,
+} from '../../../kubernetes/client/index.ts';
 import { ownerKey } from '../../shared/run-controllers.ts';
 import { failed, pending, type State, satisfied } from '../api/conditions.ts';
 import { gateway, labelKeys, serviceHost } from '../api/names.ts';

@@ -1,6 +1,6 @@
 // Resolves the traffic targets of a Route to Revisions that are ready.
 
-import type { Lister } from '../../../client/index.ts';
+import type { Lister } from '../../../kubernetes/client/index.ts';
 import { conditionOf, failed, isFailed, pending, type State } from '../api/conditions.ts';
 import { labelKeys } from '../api/names.ts';
 import type { Configuration, Revision, Route, TrafficTarget } from '../api/types.ts';

@@ -1,8 +1,13 @@
 // Names and addresses of a Revision's two Services. The private one always selects the pods; the public one has the
 // Revision's name and points at either the pods or the activators.
 
-import type { EndpointAddress, Endpoints } from '../../../api/generated/types.ts';
-import { endpoints, type InformerFactory, type KubernetesObject, namespacedKey } from '../../../client/index.ts';
+import type { EndpointAddress, Endpoints } from '../../../kubernetes/api/generated/types.ts';
+import {
+  endpoints,
+  type InformerFactory,
+  type KubernetesObject,
+  namespacedKey,
+} from '../../../kubernetes/client/index.ts';
 import { childName, labelKeys, systemNamespace } from '../api/names.ts';
 
 /** On both Services and their Endpoints. The value is the name of the ServerlessService, and so of the Revision. */

@@ -1,9 +1,9 @@
 // Points a Revision's public Service at the activators (Proxy mode) or at its pods (Serve mode).
 // Upstream: pkg/reconciler/serverlessservice.
 
-import type { EndpointAddress } from '../../../api/generated/types.ts';
-import { hashOf } from '../../../client/equality.ts';
-import { deployments, keyOf, type ReconcileContext, services } from '../../../client/index.ts';
+import type { EndpointAddress } from '../../../kubernetes/api/generated/types.ts';
+import { hashOf } from '../../../kubernetes/client/equality.ts';
+import { deployments, keyOf, type ReconcileContext, services } from '../../../kubernetes/client/index.ts';
 import { ensureOwned, ensureStatus, NotOwnedError } from '../../shared/owned.ts';
 import type { AddonContext } from '../../shared/run-controllers.ts';
 import { failed, nextConditions, pending, satisfied } from '../api/conditions.ts';

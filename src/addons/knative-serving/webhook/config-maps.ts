@@ -1,6 +1,6 @@
 // Validates the ConfigMaps config-*.
 
-import type { ConfigMap } from '../../../api/generated/types.ts';
+import type { ConfigMap } from '../../../kubernetes/api/generated/types.ts';
 import { defaultDomain } from '../api/names.ts';
 import { parseConfigMap } from '../config/config.ts';
 import { supportedKeys } from '../config/keys.ts';

@@ -1,11 +1,11 @@
 // Defaults the kinds of serving.knative.dev, and records who created and last changed them.
 // Mutating webhooks run before schema validation, so the input is first decoded to check its types.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { addTypes } from '../../../api/schema/schema.ts';
-import { decodeTyped } from '../../../api/serializer/decode.ts';
-import { getControllerOf } from '../../../client/index.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { addTypes } from '../../../kubernetes/api/schema/schema.ts';
+import { decodeTyped } from '../../../kubernetes/api/serializer/decode.ts';
+import { getControllerOf } from '../../../kubernetes/client/index.ts';
 import { setRevisionDefaults, setTrafficDefaults } from '../api/defaults.ts';
 import { annotationKeys } from '../api/names.ts';
 import type { DomainMapping, KnativeObject, KnativeService, RevisionSpec } from '../api/types.ts';

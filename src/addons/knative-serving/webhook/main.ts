@@ -1,9 +1,9 @@
 // The program of the webhook pod.
 
-import type { ConfigMap } from '../../../api/generated/types.ts';
-import { DecodeError } from '../../../api/serializer/decode.ts';
-import { configMaps } from '../../../client/index.ts';
-import { messageOf, withErrorContext } from '../../../lib/errors.ts';
+import { messageOf, withErrorContext } from '../../../base/lib/errors.ts';
+import type { ConfigMap } from '../../../kubernetes/api/generated/types.ts';
+import { DecodeError } from '../../../kubernetes/api/serializer/decode.ts';
+import { configMaps } from '../../../kubernetes/client/index.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { serveWebhooks } from '../../shared/webhook.ts';

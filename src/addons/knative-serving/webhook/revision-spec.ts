@@ -1,11 +1,11 @@
 // Validates the spec of a Revision: a restricted PodSpec, timeouts and concurrency.
 
-import type { Container, ContainerPort, Probe, Volume } from '../../../api/generated/types.ts';
-import { isDns1123Label, isDns1123Subdomain } from '../../../api/names.ts';
-import { findType, type Shape } from '../../../api/schema/schema.ts';
-import { parseImageReference } from '../../../cri/image-reference.ts';
-import { maxInt32 } from '../../../lib/integer-limits.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { maxInt32 } from '../../../base/lib/integer-limits.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { Container, ContainerPort, Probe, Volume } from '../../../kubernetes/api/generated/types.ts';
+import { isDns1123Label, isDns1123Subdomain } from '../../../kubernetes/api/names.ts';
+import { findType, type Shape } from '../../../kubernetes/api/schema/schema.ts';
+import { parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
 import { probeNames, servingContainer } from '../api/defaults.ts';
 import { fieldMask } from '../api/field-mask.ts';
 import type { RevisionSpec } from '../api/types.ts';

@@ -1,11 +1,11 @@
 // Validates the kinds of serving.knative.dev. A spec that has not changed is not validated again, so that stricter
 // settings never block updates to the metadata of existing objects.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { isDns1035Label, isDns1123Subdomain, isQualifiedName } from '../../../api/names.ts';
-import { createMergePatch } from '../../../api/patch/index.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
+import { isDns1035Label, isDns1123Subdomain, isQualifiedName } from '../../../kubernetes/api/names.ts';
+import { createMergePatch } from '../../../kubernetes/api/patch/index.ts';
 import { annotationKeys, ingressClass, labelKeys } from '../api/names.ts';
 import type { Configuration, DomainMapping, KnativeObject, Revision, Route } from '../api/types.ts';
 import { validateAutoscalingAnnotations } from '../autoscaler/annotations.ts';

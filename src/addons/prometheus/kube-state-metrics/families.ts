@@ -1,8 +1,9 @@
 // The metric families of kube-state-metrics by resource, with upstream's names and labels (internal/store).
 
-import type { ContainerStatus, Node, Pod } from '../../../api/generated/types.ts';
-import { tryParseQuantity } from '../../../api/quantity.ts';
-import { getControllerOf, type InformerFactory } from '../../../client/index.ts';
+import { formatFamily, type Labels } from '../../../base/lib/exposition.ts';
+import type { ContainerStatus, Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { tryParseQuantity } from '../../../kubernetes/api/quantity.ts';
+import { getControllerOf, type InformerFactory } from '../../../kubernetes/client/index.ts';
 import {
   daemonSets,
   deployments,
@@ -12,8 +13,7 @@ import {
   pods,
   type Resource,
   statefulSets,
-} from '../../../client/resources.ts';
-import { formatFamily, type Labels } from '../../../lib/exposition.ts';
+} from '../../../kubernetes/client/resources.ts';
 
 /** A sample of one object, with the labels that it adds to the object's own. */
 type Row = readonly [labels: Labels, value: number];

@@ -1,8 +1,8 @@
 // kube-state-metrics: serves the state of API objects as metrics, rendered from informer caches on each scrape.
 
-import { expositionType } from '../../../lib/exposition.ts';
-import { pathOf, textResponse } from '../../../lib/http/message.ts';
-import { serveHttp } from '../../../lib/http/server.ts';
+import { expositionType } from '../../../base/lib/exposition.ts';
+import { pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { runControllers } from '../../shared/run-controllers.ts';
 import { exportedResources } from './families.ts';

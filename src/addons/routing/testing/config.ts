@@ -1,6 +1,6 @@
 // Short forms of the routing model for tests.
 
-import { at } from '../../../lib/http/testing/test-network.ts';
+import { at } from '../../../base/lib/http/testing/test-network.ts';
 import type { Listener, Route, UpstreamCluster } from '../model.ts';
 
 const source = {

@@ -1,11 +1,11 @@
 // Stand-ins for Bookinfo's details, reviews and ratings services. The book and its reviews are fictional.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep } from '../../../env/clock.ts';
-import { randomInt } from '../../../env/random.ts';
-import { readJson } from '../../../lib/http/body.ts';
-import { type HttpResponse, jsonResponse, pathOf } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { randomInt } from '../../../base/env/random.ts';
+import { readJson } from '../../../base/lib/http/body.ts';
+import { type HttpResponse, jsonResponse, pathOf } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../../addon.ts';
 import { type Messages, port, type Review, serviceCaller } from './services.ts';
 

@@ -1,6 +1,6 @@
 // The pages of the Bookinfo stand-in. The title and the error messages are those that Istio's tasks look for.
 
-import type { HttpResponse } from '../../../lib/http/message.ts';
+import type { HttpResponse } from '../../../base/lib/http/message.ts';
 import { type Html, html, pageResponse } from '../shared/html.ts';
 import type { Result, Review } from './services.ts';
 

@@ -1,6 +1,6 @@
 // A stand-in for Bookinfo's productpage. Signing in adds the header end-user to its calls.
 
-import { readText } from '../../../lib/http/body.ts';
+import { readText } from '../../../base/lib/http/body.ts';
 import {
   type HttpHeaders,
   type HttpResponse,
@@ -8,8 +8,8 @@ import {
   pathOf,
   queryOf,
   textResponse,
-} from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+} from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { indexPage, product, productPage, unavailable } from './pages.ts';
 import { type Messages, port, serviceCaller } from './services.ts';

@@ -1,7 +1,7 @@
 // What the services of the Bookinfo stand-in share: their messages, and how they call each other.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { HttpHeaders } from '../../../lib/http/message.ts';
+import type { HttpHeaders } from '../../../base/lib/http/message.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { describeReply, parseHttpUrl, parseJson, UrlClient } from '../shared/client.ts';
 import { isTraceHeader } from '../shared/headers.ts';
 

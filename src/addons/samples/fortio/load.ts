@@ -1,12 +1,12 @@
 // `fortio load` and `fortio curl`. Each of the load's threads has its own connection.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { formatDuration } from '../../../lib/go-duration.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { sendPaced } from '../../../lib/http/load.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { formatDuration } from '../../../base/lib/go-duration.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { sendPaced } from '../../../base/lib/http/load.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { UrlClient } from '../shared/client.ts';
 import { print } from '../shared/command.ts';
 import { formatHead } from '../shared/headers.ts';

@@ -1,14 +1,14 @@
 // A stand-in for the load testing tool fortio: its subcommands and its echo server.
 
-import { flagList } from '../../../command/flags.ts';
-import { parseGoFlags, UsageError } from '../../../command/go-flags.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep } from '../../../env/clock.ts';
-import type { Random } from '../../../env/random.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
-import { serveHttp } from '../../../lib/http/server.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { parseGoFlags, UsageError } from '../../../base/command/go-flags.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import type { Random } from '../../../base/env/random.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { pathOf, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import { serveHttp } from '../../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../../addon.ts';
 import { exitAfter } from '../shared/command.ts';
 import { pickWeighted } from '../shared/weighted.ts';

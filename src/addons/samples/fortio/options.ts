@@ -1,9 +1,9 @@
 // The command line of `fortio load` and `fortio curl`.
 
-import { flagList } from '../../../command/flags.ts';
-import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { HttpHeaders } from '../../../lib/http/message.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { parseGoFlags, parseNumber, UsageError } from '../../../base/command/go-flags.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { HttpHeaders } from '../../../base/lib/http/message.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 
 const maxConnections = 256;

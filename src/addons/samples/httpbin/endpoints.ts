@@ -1,13 +1,13 @@
 // httpbin's endpoints: they describe the request in JSON, or respond as its path asks.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { sleep } from '../../../env/clock.ts';
-import { type Random, randomInt, randomUuid } from '../../../env/random.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { readText } from '../../../lib/http/body.ts';
-import { type HttpResponse, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
-import { pushTo } from '../../../lib/maps.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { type Random, randomInt, randomUuid } from '../../../base/env/random.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { readText } from '../../../base/lib/http/body.ts';
+import { type HttpResponse, pathOf, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
+import { pushTo } from '../../../base/lib/maps.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { parseJson } from '../shared/client.ts';
 import { asGoHeaders } from '../shared/headers.ts';
 import { html, pageResponse } from '../shared/html.ts';

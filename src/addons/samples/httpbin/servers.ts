@@ -1,11 +1,11 @@
 // Stand-ins for go-httpbin and for the Python httpbin under gunicorn: their command lines and request logs.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { isStream } from '../../../lib/http/body.ts';
-import { textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { isStream } from '../../../base/lib/http/body.ts';
+import { textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../../addon.ts';
 import { type Httpbin, respond } from './endpoints.ts';
 

@@ -1,13 +1,13 @@
 // Sends requests to URLs from a pod, like an application's HTTP library.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { attempt, messageOf } from '../../../lib/errors.ts';
-import { readText } from '../../../lib/http/body.ts';
-import { type ClientRequest, HttpClient } from '../../../lib/http/client.ts';
-import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
-import type { Duplex } from '../../../lib/socket.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { attempt, messageOf } from '../../../base/lib/errors.ts';
+import { readText } from '../../../base/lib/http/body.ts';
+import { type ClientRequest, HttpClient } from '../../../base/lib/http/client.ts';
+import { HttpHeaders, type HttpResponse } from '../../../base/lib/http/message.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 
 /** A lookup takes several calls into an emulated node. */
 const dnsCacheTimeMs = 5000;

@@ -1,8 +1,8 @@
 // Command-line tools as hosted programs, for `kubectl exec` or as a container's main process.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 
 /** A main process prints to the container's log. */
 export async function print(host: ContainerHost, stream: 'stdout' | 'stderr', content: string | Uint8Array) {

@@ -1,7 +1,7 @@
 // Header handling that the sample applications share.
 
-import type { HttpHeaders, HttpResponse } from '../../../lib/http/message.ts';
-import { statusText } from '../../../lib/http/status-text.ts';
+import type { HttpHeaders, HttpResponse } from '../../../base/lib/http/message.ts';
+import { statusText } from '../../../base/lib/http/status-text.ts';
 
 const traceHeader =
   /^(x-request-id|traceparent|tracestate|b3|x-b3-\w+|x-ot-span-context|x-cloud-trace-context|x-datadog-.+|sw8)$/;

@@ -1,6 +1,6 @@
 // The layout of the sample applications' pages. Each page is a single request, which keeps metrics easy to read.
 
-import { type HttpResponse, textResponse } from '../../../lib/http/message.ts';
+import { type HttpResponse, textResponse } from '../../../base/lib/http/message.ts';
 
 export class Html {
   readonly markup: string;

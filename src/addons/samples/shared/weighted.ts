@@ -1,6 +1,6 @@
 // Random choices that a URL describes, as in httpbin's /status/200:3,503:1 and fortio's ?status=503:25.
 
-import { type Random, randomInt } from '../../../env/random.ts';
+import { type Random, randomInt } from '../../../base/env/random.ts';
 
 const resolution = 1e6;
 

@@ -1,15 +1,15 @@
 // Drydock's demo shop. The container's argument selects one of its services, or the load generator.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { every, sleep } from '../../../env/clock.ts';
-import { type Random, randomHex, randomInt } from '../../../env/random.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { formatFamily, formatLabels } from '../../../lib/exposition.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { HttpError, HttpHeaders, pathOf, queryOf, textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { every, sleep } from '../../../base/env/clock.ts';
+import { type Random, randomHex, randomInt } from '../../../base/env/random.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { formatFamily, formatLabels } from '../../../base/lib/exposition.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { HttpError, HttpHeaders, pathOf, queryOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../../addon.ts';
 import { describeReply, parseJson, UrlClient } from '../shared/client.ts';
 import { isTraceHeader } from '../shared/headers.ts';

@@ -1,7 +1,7 @@
 // The shop's environment variables. An invalid value stops the container with a message that names it.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { parseHttpUrl } from '../shared/client.ts';
 
 export type Settings = ReturnType<typeof readSettings>;

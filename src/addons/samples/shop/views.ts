@@ -1,6 +1,6 @@
 // Presents the outcome of a request: as JSON to other services, as a page to browsers and as one line to curl.
 
-import { type HttpResponse, jsonResponse, textResponse } from '../../../lib/http/message.ts';
+import { type HttpResponse, jsonResponse, textResponse } from '../../../base/lib/http/message.ts';
 import { html, pageResponse } from '../shared/html.ts';
 import type { Outcome, Product } from './services.ts';
 

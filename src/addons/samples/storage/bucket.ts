@@ -1,10 +1,10 @@
 // Storage in a bucket of the sample object store. Every failure of the store becomes a 503 that names the cause.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { HttpError } from '../../../lib/http/message.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { HttpError } from '../../../base/lib/http/message.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { parseHttpUrl, UrlClient } from '../shared/client.ts';
 import { errorHeader, fromLines, noSuchBucket, type Storage, tokenHeader } from './storage.ts';
 

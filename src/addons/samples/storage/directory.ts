@@ -1,11 +1,11 @@
 // Storage in a directory of the container, one file per name. A hosted container can neither list a directory nor
 // unlink a file, so the file `.index` lists the names that exist, and deleting a file empties it.
 
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { Serial } from '../../../lib/async/serial.ts';
-import { base64OfBytes, bytesOfBase64 } from '../../../lib/encoding/base64.ts';
-import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { HttpError } from '../../../lib/http/message.ts';
+import { Serial } from '../../../base/lib/async/serial.ts';
+import { base64OfBytes, bytesOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { sameBytes, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { HttpError } from '../../../base/lib/http/message.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import { asLines, fromLines, type Storage } from './storage.ts';
 
 /** A hosted container's files are strings. */

@@ -1,9 +1,9 @@
 // A minimal object store: PUT, GET and DELETE of /BUCKET/KEY, with one access token. It is not compatible with S3.
 
-import { sleep } from '../../../env/clock.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { HttpError, pathOf, textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { HttpError, pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { base64, Directory } from './directory.ts';
 import { errorHeader, errorResponse, noSuchBucket, serveStorage, tokenHeader } from './storage.ts';

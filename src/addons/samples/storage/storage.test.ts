@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import type { ClientRequest } from '../../../lib/http/client.ts';
-import { at, TestNetwork, unreachablePort } from '../../../lib/http/testing/test-network.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import type { ClientRequest } from '../../../base/lib/http/client.ts';
+import { at, TestNetwork, unreachablePort } from '../../../base/lib/http/testing/test-network.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
 import type { Program } from '../../addon.ts';
 import { maxNames } from './directory.ts';
 import { runObjectStore } from './object-store.ts';

@@ -1,9 +1,9 @@
 // Named byte strings, and the HTTP API for them that the uploads application and the object store share.
 
-import { messageOf } from '../../../lib/errors.ts';
-import { readBytes } from '../../../lib/http/body.ts';
-import { HttpError, HttpHeaders, type HttpResponse, textResponse } from '../../../lib/http/message.ts';
-import type { ServerRequest } from '../../../lib/http/server.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { readBytes } from '../../../base/lib/http/body.ts';
+import { HttpError, HttpHeaders, type HttpResponse, textResponse } from '../../../base/lib/http/message.ts';
+import type { ServerRequest } from '../../../base/lib/http/server.ts';
 
 /** A method rejects with an HttpError if the client should see its status. */
 export interface Storage {

@@ -1,8 +1,8 @@
 // A sample application that stores uploaded files in /data, or in an object store if STORE_URL is set.
 
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { HttpError, pathOf, textResponse } from '../../../lib/http/message.ts';
-import { type ServerRequest, serveHttp } from '../../../lib/http/server.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { HttpError, pathOf, textResponse } from '../../../base/lib/http/message.ts';
+import { type ServerRequest, serveHttp } from '../../../base/lib/http/server.ts';
 import type { Program } from '../../addon.ts';
 import { Bucket } from './bucket.ts';
 import { Directory, plainText } from './directory.ts';

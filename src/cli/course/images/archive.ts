@@ -1,10 +1,10 @@
 // Reads a course's image from the output of `docker save`, or from an OCI archive.
 
-import { familiarName, repositoryOf } from '../../../dockerd/api.ts';
-import { verifyImage } from '../../../dockerd/archive.ts';
-import type { Bytes } from '../../../image-store/file-tree.ts';
-import { readImageArchive } from '../../../image-store/image-archive.ts';
-import { maxLayers } from '../../../image-store/oci-image.ts';
+import { familiarName, repositoryOf } from '../../../nodes/dockerd/api.ts';
+import { verifyImage } from '../../../nodes/dockerd/archive.ts';
+import type { Bytes } from '../../../nodes/image-store/file-tree.ts';
+import { readImageArchive } from '../../../nodes/image-store/image-archive.ts';
+import { maxLayers } from '../../../nodes/image-store/oci-image.ts';
 import { type ImageContent, readImage } from './cache.ts';
 
 /** The image with this full name, or else the archive's only image. */

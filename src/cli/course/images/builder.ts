@@ -4,23 +4,23 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
-import { lockDirectory } from '../../../bridge/files/directory-lock.ts';
-import { type OutboundRouteOptions, outboundRoute } from '../../../bridge/outbound/route.ts';
-import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
-import { chunksOf, pipe, remoteProcess } from '../../../cri/wire/processes.ts';
-import type { BuildOptions, DockerdCalls, ImageRecord } from '../../../dockerd/api.ts';
-import { lazyDockerd } from '../../../dockerd/lazy.ts';
-import { writeChunks } from '../../../dockerd/task.ts';
-import type { Handler } from '../../../env/network.ts';
-import { openFileDisk } from '../../../env/node/file-disk.ts';
-import { LocalNetwork } from '../../../env/node/local-network.ts';
-import { createNodeEnv } from '../../../env/node/node-env.ts';
-import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { BlobCache, type BlobStore } from '../../../image-store/blob-cache.ts';
-import { packEntries } from '../../../image-store/file-tree.ts';
-import { outboundFetchVia } from '../../../image-store/outbound-fetch.ts';
-import { attempt } from '../../../lib/errors.ts';
+import type { Handler } from '../../../base/env/network.ts';
+import { openFileDisk } from '../../../base/env/node/file-disk.ts';
+import { LocalNetwork } from '../../../base/env/node/local-network.ts';
+import { createNodeEnv } from '../../../base/env/node/node-env.ts';
+import { ScaledClock, wallNow } from '../../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { decodeValue, encodeValue } from '../../../kubernetes/cri/wire/calls.ts';
+import { chunksOf, pipe, remoteProcess } from '../../../kubernetes/cri/wire/processes.ts';
+import type { BuildOptions, DockerdCalls, ImageRecord } from '../../../nodes/dockerd/api.ts';
+import { lazyDockerd } from '../../../nodes/dockerd/lazy.ts';
+import { writeChunks } from '../../../nodes/dockerd/task.ts';
+import { BlobCache, type BlobStore } from '../../../nodes/image-store/blob-cache.ts';
+import { packEntries } from '../../../nodes/image-store/file-tree.ts';
+import { outboundFetchVia } from '../../../nodes/image-store/outbound-fetch.ts';
+import { lockDirectory } from '../../bridge/files/directory-lock.ts';
+import { type OutboundRouteOptions, outboundRoute } from '../../bridge/outbound/route.ts';
 import { cacheDirectory, type ImageContent, readImage } from './cache.ts';
 import type { BuildContext } from './context.ts';
 import type { SiteImages } from './site-images.ts';
@@ -75,7 +75,7 @@ export function outboundFetch(outside: OutboundRouteOptions, scope: false | 'pac
 }
 
 async function startNode(clock: ScaledClock, blobs: BlobStore, { site, outside, downloads }: BuilderOptions) {
-  const { createV86Node } = await import('../../../cri/v86/index.ts');
+  const { createV86Node } = await import('../../../nodes/v86/index.ts');
   const { nodePackages } = await import('../../../package-managers/node-packages.ts');
   const disks = createMemoryDisks();
   return createV86Node(createNodeEnv(nodeName, { network: new LocalNetwork(), clock, disk: disks.open(nodeName) }), {

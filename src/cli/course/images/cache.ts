@@ -7,12 +7,12 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { blobFolder, blobParts } from '../../../image-store/blob-parts.ts';
-import type { Descriptor, Manifest } from '../../../image-store/bundled-registry.ts';
-import type { Bytes } from '../../../image-store/file-tree.ts';
-import { manifestOf, mediaTypes } from '../../../image-store/image-archive.ts';
-import { isGzip, isZstd } from '../../../lib/encoding/bytes.ts';
-import { attempt, withErrorContext } from '../../../lib/errors.ts';
+import { isGzip, isZstd } from '../../../base/lib/encoding/bytes.ts';
+import { attempt, withErrorContext } from '../../../base/lib/errors.ts';
+import { blobFolder, blobParts } from '../../../nodes/image-store/blob-parts.ts';
+import type { Descriptor, Manifest } from '../../../nodes/image-store/bundled-registry.ts';
+import type { Bytes } from '../../../nodes/image-store/file-tree.ts';
+import { manifestOf, mediaTypes } from '../../../nodes/image-store/image-archive.ts';
 import type { SiteFiles } from '../site-files.ts';
 import type { CourseImage, SiteImages } from './site-images.ts';
 

@@ -2,9 +2,9 @@
 
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../image-store/file-tree.ts';
-import { ignoreMatcher } from '../../../image-store/patterns.ts';
-import { decodeText } from '../../../lib/encoding/unicode.ts';
+import { decodeText } from '../../../base/lib/encoding/unicode.ts';
+import { checkContextSize, directoryEntry, type Entry, fileEntry } from '../../../nodes/image-store/file-tree.ts';
+import { ignoreMatcher } from '../../../nodes/image-store/patterns.ts';
 import { findInside, isInside, normalizePath, resolveInside } from '../folder.ts';
 
 export interface BuildContext {

@@ -1,10 +1,10 @@
 // Checks what a Dockerfile copies: each source must exist, and no secret may be published by accident.
 
-import { findSources } from '../../../image-builder/copy.ts';
-import type { CopiedPath } from '../../../image-builder/inputs.ts';
-import { DockerfileError } from '../../../image-builder/problems.ts';
-import { type Entry, FileTree } from '../../../image-store/file-tree.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { findSources } from '../../../nodes/image-builder/copy.ts';
+import type { CopiedPath } from '../../../nodes/image-builder/inputs.ts';
+import { DockerfileError } from '../../../nodes/image-builder/problems.ts';
+import { type Entry, FileTree } from '../../../nodes/image-store/file-tree.ts';
 
 const secretFolder = /^(.*\/)?\.(git|ssh|aws|kube|gnupg)(?=\/)/;
 const secretName = /(^|\/)(\.env(rc|\.[^/]+)?|\.(netrc|pypirc|git-credentials)|[^/]+\.(env|key|p12|pfx|jks))$/i;

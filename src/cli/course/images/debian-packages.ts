@@ -1,8 +1,8 @@
 // Downloads and verifies a course's Debian packages with their dependencies, as files for the bundled packages' image.
 
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { type Entry, fileEntry } from '../../../image-store/file-tree.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { type Entry, fileEntry } from '../../../nodes/image-store/file-tree.ts';
 import { checkSizes, DebianArchive } from '../../../package-managers/apt/archive.ts';
 import { readPackage } from '../../../package-managers/apt/command.ts';
 import { field } from '../../../package-managers/apt/deb.ts';

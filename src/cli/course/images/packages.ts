@@ -1,15 +1,15 @@
 // Resolves a course's packages with the real pip and npm, or from Debian's index.
 // They become a further layer of the bundled packages' image.
 
-import { realNow } from '../../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { BundledRegistry, digestOf } from '../../../image-store/bundled-registry.ts';
-import { type Bytes, type Entry, fileEntry, packEntries, readEntries } from '../../../image-store/file-tree.ts';
-import { encodeJson } from '../../../image-store/image-archive.ts';
+import { realNow } from '../../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import type { LessonError } from '../../../lessons/format/lesson-error.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { BundledRegistry, digestOf } from '../../../nodes/image-store/bundled-registry.ts';
+import { type Bytes, type Entry, fileEntry, packEntries, readEntries } from '../../../nodes/image-store/file-tree.ts';
+import { encodeJson } from '../../../nodes/image-store/image-archive.ts';
 import { PackageCache } from '../../../package-managers/mirror/cache.ts';
 import { npmName, tarballUrl } from '../../../package-managers/npm/registry.ts';
 import { readTarball } from '../../../package-managers/npm/tarball.ts';

@@ -2,11 +2,11 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { imageRepository, parseImageReference } from '../../../cri/image-reference.ts';
-import type { FetchFile } from '../../../env/download.ts';
-import { blobFolder, blobParts } from '../../../image-store/blob-parts.ts';
-import type { Descriptor } from '../../../image-store/bundled-registry.ts';
-import { chooseImage, courseEntry, type ImageRequest } from '../../../image-store/catalogue.ts';
+import type { FetchFile } from '../../../base/env/download.ts';
+import { imageRepository, parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
+import { blobFolder, blobParts } from '../../../nodes/image-store/blob-parts.ts';
+import type { Descriptor } from '../../../nodes/image-store/bundled-registry.ts';
+import { chooseImage, courseEntry, type ImageRequest } from '../../../nodes/image-store/catalogue.ts';
 import { readSiteFile, type SiteFiles, siteFetch } from '../site-files.ts';
 
 export interface CourseImage {

@@ -1,15 +1,15 @@
 // Reads a course's Dockerfiles and archives, and finds the problems that need no build.
 
 import { readFileSync, statSync } from 'node:fs';
-import { fullName } from '../../../cri/image-reference.ts';
-import { inputsOf } from '../../../image-builder/inputs.ts';
-import { DockerfileError } from '../../../image-builder/problems.ts';
-import { checkArchiveSize } from '../../../image-store/image-archive.ts';
+import { attempt, messageOf } from '../../../base/lib/errors.ts';
+import { fullName } from '../../../kubernetes/cri/image-reference.ts';
 import type { Course } from '../../../lessons/courses/format.ts';
 import { courseError } from '../../../lessons/courses/yaml-reader.ts';
 import { LessonError } from '../../../lessons/format/lesson-error.ts';
 import { LessonWarning } from '../../../lessons/format/lesson-warning.ts';
-import { attempt, messageOf } from '../../../lib/errors.ts';
+import { inputsOf } from '../../../nodes/image-builder/inputs.ts';
+import { DockerfileError } from '../../../nodes/image-builder/problems.ts';
+import { checkArchiveSize } from '../../../nodes/image-store/image-archive.ts';
 import { resolveInside } from '../folder.ts';
 import type { Problems } from '../problems.ts';
 import { importArchive } from './archive.ts';

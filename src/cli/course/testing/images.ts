@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import type { Mirror } from '../../../bridge/outbound/mirrors.ts';
-import { BundledRegistry } from '../../../image-store/bundled-registry.ts';
-import { FileTree, readEntries } from '../../../image-store/file-tree.ts';
-import { ImageStore } from '../../../image-store/image-store.ts';
+import { BundledRegistry } from '../../../nodes/image-store/bundled-registry.ts';
+import { FileTree, readEntries } from '../../../nodes/image-store/file-tree.ts';
+import { ImageStore } from '../../../nodes/image-store/image-store.ts';
+import type { Mirror } from '../../bridge/outbound/mirrors.ts';
 import { courseImages } from '../images.ts';
 import { Problems } from '../problems.ts';
 import { siteFetch } from '../site-files.ts';

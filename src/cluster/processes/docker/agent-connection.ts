@@ -1,11 +1,11 @@
 // The session of a node's process with the agent of its Docker node, for hosted programs and the kubelet's port.
 
-import type { DockerControl } from '../../../cri/docker-control.ts';
-import { acceptConnections } from '../../../cri/v86/network/connections.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
-import { chunksOf } from '../../../lib/async/chunks.ts';
-import type { Duplex } from '../../../lib/socket.ts';
-import { Agent } from '../../../machine/agent.ts';
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import { chunksOf } from '../../../base/lib/async/chunks.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import type { DockerControl } from '../../../kubernetes/cri/docker-control.ts';
+import { Agent } from '../../../nodes/machine/agent.ts';
+import { acceptConnections } from '../../../nodes/v86/network/connections.ts';
 
 const listenRetryMs = 1000;
 

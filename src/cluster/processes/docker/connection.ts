@@ -1,16 +1,16 @@
-// A Docker host as a node's machine, controlled through the local server (src/bridge/docker/docker-hosts.ts).
+// A Docker host as a node's machine, controlled through the local server (src/cli/bridge/docker/docker-hosts.ts).
 //
 // Invariant: the node process ends with the connection; its pods keep running, and the next process adopts them.
 
-import { macAddress } from '../../../cri/v86/os.ts';
-import { remoteNode } from '../../../cri/wire/client.ts';
-import { remoteControl } from '../../../cri/wire/docker-control.ts';
-import { chunksOf, pipe } from '../../../cri/wire/processes.ts';
-import type { Env } from '../../../env/env.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import type { HttpClientLink } from '../../../lib/http/http-link.ts';
-import { packFrames, unpackFrames } from '../../../network/frames.ts';
-import { EthernetSwitch } from '../../../network/switch.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import type { HttpClientLink } from '../../../base/lib/http/http-link.ts';
+import { remoteNode } from '../../../kubernetes/cri/wire/client.ts';
+import { remoteControl } from '../../../kubernetes/cri/wire/docker-control.ts';
+import { chunksOf, pipe } from '../../../kubernetes/cri/wire/processes.ts';
+import { packFrames, unpackFrames } from '../../../nodes/network/frames.ts';
+import { EthernetSwitch } from '../../../nodes/network/switch.ts';
+import { macAddress } from '../../../nodes/v86/os.ts';
 import { allNodes, type WorkerNode } from '../../config/config.ts';
 import { advertiseAddress } from '../../config/pki.ts';
 import type { ClusterPlan, LocalServer } from '../../config/plan.ts';

@@ -1,13 +1,13 @@
 // The ContainerHost of a container on a Docker node. It acts through subcommands of the agent
-// (src/cri/docker/agent/hosted.c).
+// (src/nodes/docker/agent/hosted.c).
 
-import type { DockerControl, HostedContainerInfo } from '../../../cri/docker-control.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import { RuntimeError } from '../../../cri/runtime.ts';
-import { type HostedProcess, type HostingNode, sharedHostPart } from '../../../cri/v86/containers/container-host.ts';
-import { collect } from '../../../lib/encoding/bytes.ts';
-import { exitCodeOf } from '../../../machine/agent.ts';
-import type { AgentStream } from '../../../machine/agent-stream.ts';
+import { collect } from '../../../base/lib/encoding/bytes.ts';
+import type { DockerControl, HostedContainerInfo } from '../../../kubernetes/cri/docker-control.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
+import { RuntimeError } from '../../../kubernetes/cri/runtime.ts';
+import { exitCodeOf } from '../../../nodes/machine/agent.ts';
+import type { AgentStream } from '../../../nodes/machine/agent-stream.ts';
+import { type HostedProcess, type HostingNode, sharedHostPart } from '../../../nodes/v86/containers/container-host.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

@@ -2,14 +2,19 @@
 // Invariants: a container has at most one program at a time; containers outlive this process and its agent session, so
 // the program of a running container starts again with the next one.
 
-import type { DockerControl, HostedContainerInfo } from '../../../cri/docker-control.ts';
-import { execHosted, execProgramName } from '../../../cri/hosted-exec.ts';
-import { type ContainerRuntime, type ExecOptions, type Process, RuntimeError } from '../../../cri/runtime.ts';
-import { type HostingNode, runProgram, runsProgram } from '../../../cri/v86/containers/container-host.ts';
-import { type Cancel, timeoutSignal } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { onAbort } from '../../../lib/async/on-abort.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { type Cancel, timeoutSignal } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { onAbort } from '../../../base/lib/async/on-abort.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { DockerControl, HostedContainerInfo } from '../../../kubernetes/cri/docker-control.ts';
+import { execHosted, execProgramName } from '../../../kubernetes/cri/hosted-exec.ts';
+import {
+  type ContainerRuntime,
+  type ExecOptions,
+  type Process,
+  RuntimeError,
+} from '../../../kubernetes/cri/runtime.ts';
+import { type HostingNode, runProgram, runsProgram } from '../../../nodes/v86/containers/container-host.ts';
 import type { AgentConnection } from './agent-connection.ts';
 import { attachToContainer, type HostedContainer } from './hosted-container.ts';
 

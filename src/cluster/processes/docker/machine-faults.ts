@@ -1,9 +1,9 @@
 // Applies pauses and faults to a Docker node's containers, which follow neither the cluster's clock nor its network.
 // Invariant: the machine's clock runs only while its containers do, so that no probe is due on a frozen container.
 
-import type { DockerControl } from '../../../cri/docker-control.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { realNow, ScaledClock } from '../../../env/scaled-clock.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { realNow, ScaledClock } from '../../../base/env/scaled-clock.ts';
+import type { DockerControl } from '../../../kubernetes/cri/docker-control.ts';
 import type { DockerFaults } from '../process.ts';
 
 type Control = Pick<DockerControl, 'setFrozen' | 'setImpaired' | 'setCutFromApiServer' | 'powerOff'>;

@@ -1,13 +1,13 @@
 // The machine of a Docker node, with what its process runs besides the kubelet and kube-proxy. It is the same in the
 // page and without a browser.
 
-import { managerName } from '../../../api/addon-state.ts';
-import { kubeletPort } from '../../../apiserver/streams/kubelet.ts';
-import { RestClient, storageLabel } from '../../../client/index.ts';
-import type { KeyPairPem } from '../../../controllers/certificates/authority.ts';
-import type { DockerControl } from '../../../cri/docker-control.ts';
-import type { Env } from '../../../env/env.ts';
-import { fnv1a64 } from '../../../lib/encoding/checksum.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { fnv1a64 } from '../../../base/lib/encoding/checksum.ts';
+import { managerName } from '../../../kubernetes/api/addon-state.ts';
+import { kubeletPort } from '../../../kubernetes/apiserver/streams/kubelet.ts';
+import { RestClient, storageLabel } from '../../../kubernetes/client/index.ts';
+import type { KeyPairPem } from '../../../kubernetes/controllers/certificates/authority.ts';
+import type { DockerControl } from '../../../kubernetes/cri/docker-control.ts';
 import { apiServerUrl, type ClusterPlan, installerUser, tokenOf } from '../../config/plan.ts';
 import { bindPrograms } from '../bind-programs.ts';
 import { kubeletHttps } from '../kubelet-https.ts';

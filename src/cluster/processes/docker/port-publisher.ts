@@ -2,13 +2,19 @@
 // Event of its object. Every Docker node runs this, and the engine's side picks the one that publishes for Services.
 // Invariant: a published port is not taken away for another object, unless it is an on-demand add-on's.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import { InformerFactory, newEventRecorder, pods, type RestClient, services } from '../../../client/index.ts';
-import type { DockerControl, PublishedPort } from '../../../cri/docker-control.ts';
-import { every } from '../../../env/clock.ts';
-import type { Env, Running } from '../../../env/env.ts';
-import { BoundedFrequencyRunner } from '../../../proxy/runner.ts';
+import { every } from '../../../base/env/clock.ts';
+import type { Env, Running } from '../../../base/env/env.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import {
+  InformerFactory,
+  newEventRecorder,
+  pods,
+  type RestClient,
+  services,
+} from '../../../kubernetes/client/index.ts';
+import type { DockerControl, PublishedPort } from '../../../kubernetes/cri/docker-control.ts';
+import { BoundedFrequencyRunner } from '../../../kubernetes/proxy/runner.ts';
 import { hostPortsOf, type PortToPublish, portsToPublish } from './ports-to-publish.ts';
 import { RegistryHosting } from './registry-hosting.ts';
 

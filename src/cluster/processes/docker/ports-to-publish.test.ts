@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { addonLabel } from '../../../api/addon-state.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { localhostLabel } from '../../../api/localhost-service.ts';
+import { addonLabel } from '../../../kubernetes/api/addon-state.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { localhostLabel } from '../../../kubernetes/api/localhost-service.ts';
 import { portsToPublish } from './ports-to-publish.ts';
 
 const metadata = (name: string, year: number) => ({

@@ -1,10 +1,10 @@
 // The ports of Services and pods that a Docker node asks to have published on the computer's loopback.
 
 import { addons } from '../../../addons/registry.ts';
-import { addonLabel } from '../../../api/addon-state.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import type { ServicePortRequest } from '../../../cri/docker-control.ts';
+import { addonLabel } from '../../../kubernetes/api/addon-state.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import type { ServicePortRequest } from '../../../kubernetes/cri/docker-control.ts';
 
 export interface PortToPublish {
   object: Service | Pod;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { addonLabel, managerName } from '../../../api/addon-state.ts';
-import type { ConfigMap, Service } from '../../../api/generated/types.ts';
-import { localhostLabel } from '../../../api/localhost-service.ts';
-import type { RestClient } from '../../../client/index.ts';
+import { addonLabel, managerName } from '../../../kubernetes/api/addon-state.ts';
+import type { ConfigMap, Service } from '../../../kubernetes/api/generated/types.ts';
+import { localhostLabel } from '../../../kubernetes/api/localhost-service.ts';
+import type { RestClient } from '../../../kubernetes/client/index.ts';
 import { portsToPublish } from './ports-to-publish.ts';
 import { RegistryHosting } from './registry-hosting.ts';
 

@@ -2,9 +2,9 @@
 // Invariants: it names a host only while the registry add-on's port is published on the computer; a ConfigMap that the
 // user has written, for a registry of their own, is left alone.
 
-import { addonLabel, managerName } from '../../../api/addon-state.ts';
-import { configMaps, ignoreNotFound, type RestClient } from '../../../client/index.ts';
-import type { PublishedPort } from '../../../cri/docker-control.ts';
+import { addonLabel, managerName } from '../../../kubernetes/api/addon-state.ts';
+import { configMaps, ignoreNotFound, type RestClient } from '../../../kubernetes/client/index.ts';
+import type { PublishedPort } from '../../../kubernetes/cri/docker-control.ts';
 import type { PortToPublish } from './ports-to-publish.ts';
 
 const key = { namespace: 'kube-public', name: 'local-registry-hosting' };

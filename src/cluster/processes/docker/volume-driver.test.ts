@@ -1,9 +1,9 @@
 // What becomes of a Docker volume whose PersistentVolume is deleted while the engine is still creating it.
 
 import { expect, test } from 'vitest';
-import { diskDriver, persistentVolumes, storageLabel, volumeAnnotations } from '../../../client/index.ts';
-import { TestCluster } from '../../../client/testing/test-cluster.ts';
-import { sleep } from '../../../env/clock.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { diskDriver, persistentVolumes, storageLabel, volumeAnnotations } from '../../../kubernetes/client/index.ts';
+import { TestCluster } from '../../../kubernetes/client/testing/test-cluster.ts';
 import { startVolumeDriver } from './volume-driver.ts';
 
 const location = 'docker-1';

@@ -4,7 +4,10 @@
 // Invariants: a Docker volume is created once, so that a lost one is reported instead of being replaced by an empty
 // one; it is removed only if its PV is released, has the policy Delete, and is being deleted or gone.
 
-import type { PersistentVolume } from '../../../api/generated/types.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import type { Env, Running } from '../../../base/env/env.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { PersistentVolume } from '../../../kubernetes/api/generated/types.ts';
 import {
   causeOf,
   diskNameOf,
@@ -18,12 +21,9 @@ import {
   type ReconcileContext,
   storageLocationOf,
   WorkQueue,
-} from '../../../client/index.ts';
-import { isDisposable } from '../../../controllers/diskdriver/provision.ts';
-import type { DockerControl } from '../../../cri/docker-control.ts';
-import { sleep } from '../../../env/clock.ts';
-import type { Env, Running } from '../../../env/env.ts';
-import { messageOf } from '../../../lib/errors.ts';
+} from '../../../kubernetes/client/index.ts';
+import { isDisposable } from '../../../kubernetes/controllers/diskdriver/provision.ts';
+import type { DockerControl } from '../../../kubernetes/cri/docker-control.ts';
 import { VolumeHealth, type VolumeHealthParts } from './volume-health.ts';
 
 const name = 'docker-volume-driver';

@@ -1,6 +1,8 @@
 // Reports on a PVC that the user has removed its Docker volume. Upstream: the external-health-monitor of CSI.
 
-import type { Node, PersistentVolume } from '../../../api/generated/types.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import type { Node, PersistentVolume } from '../../../kubernetes/api/generated/types.ts';
 import {
   dockerVolumeAnnotation,
   type EventRecorder,
@@ -11,10 +13,8 @@ import {
   persistentVolumeClaims,
   type RestClient,
   storageLocationOf,
-} from '../../../client/index.ts';
-import { type DataVolumeList, type DockerControl, lostVolumeMessage } from '../../../cri/docker-control.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
+} from '../../../kubernetes/client/index.ts';
+import { type DataVolumeList, type DockerControl, lostVolumeMessage } from '../../../kubernetes/cri/docker-control.ts';
 
 export interface VolumeHealthParts {
   clock: Clock;

@@ -1,7 +1,7 @@
 // The audit flags of kube-apiserver. Upstream: apiserver/pkg/server/options/audit.go.
 
-import { klog } from '../../../api/util/klog.ts';
-import { parsePolicy } from '../../../apiserver/audit/parse-policy.ts';
+import { klog } from '../../../kubernetes/api/util/klog.ts';
+import { parsePolicy } from '../../../kubernetes/apiserver/audit/parse-policy.ts';
 import { readFile } from './checks.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Startup } from './settings.ts';

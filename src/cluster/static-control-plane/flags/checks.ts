@@ -1,8 +1,8 @@
 // The checks that several components make at startup, with the errors of Go's libraries.
 
-import { parseCidrBlock, parseIp } from '../../../api/util/ip.ts';
-import { proofOf } from '../../../controllers/certificates/client-proof.ts';
-import { parseCertificate } from '../../../kubeadm/files/certificates.ts';
+import { parseCidrBlock, parseIp } from '../../../kubernetes/api/util/ip.ts';
+import { proofOf } from '../../../kubernetes/controllers/certificates/client-proof.ts';
+import { parseCertificate } from '../../kubeadm-files/certificates.ts';
 import { invalidArgument, quote } from './command-line.ts';
 import type { Startup } from './settings.ts';
 

@@ -1,9 +1,9 @@
 // Parses a component's command line with the errors of pflag, or of Go's flag package for etcd.
 
-import { bool, type FlagSpec, valueProblem } from '../../../command/flags.ts';
-import { parseGoFlags } from '../../../command/go-flags.ts';
-import { scan } from '../../../command/scan.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { bool, type FlagSpec, valueProblem } from '../../../base/command/flags.ts';
+import { parseGoFlags } from '../../../base/command/go-flags.ts';
+import { scan } from '../../../base/command/scan.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
 import type { Component } from '../../config/config.ts';
 import { knownFlags } from './known-flags.ts';
 

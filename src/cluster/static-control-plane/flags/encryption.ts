@@ -1,10 +1,10 @@
 // --encryption-provider-config and its automatic reload. Upstream: apiserver/pkg/server/options/encryptionconfig.
 
-import { klog } from '../../../api/util/klog.ts';
-import type { EncryptionSettings, Rule } from '../../../apiserver/encryption/rules.ts';
-import { sleep } from '../../../env/clock.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { klog } from '../../../kubernetes/api/util/klog.ts';
+import type { EncryptionSettings, Rule } from '../../../kubernetes/apiserver/encryption/rules.ts';
 import { quote } from './command-line.ts';
 import type { Startup } from './settings.ts';
 
@@ -18,7 +18,7 @@ async function rulesOf(text: string | undefined, file: string): Promise<Rule[]> 
     );
   }
   const { readEncryptionConfiguration } = await loadModule(
-    () => import('../../../apiserver/encryption/configuration.ts'),
+    () => import('../../../kubernetes/apiserver/encryption/configuration.ts'),
   );
   return readEncryptionConfiguration(text, file);
 }

@@ -1,6 +1,6 @@
 // The flags of etcd. Upstream: server/embed/config.go.
 
-import type { EtcdMemberConfig } from '../../../etcd/server/member-config.ts';
+import type { EtcdMemberConfig } from '../../../kubernetes/etcd/server/member-config.ts';
 import { checkListenAddress, isLoopback, nodeAt, parseUrl, readCa, readKeyPair } from './checks.ts';
 import { FatalError, quote } from './command-line.ts';
 import { defined, type Settings, type Startup } from './settings.ts';

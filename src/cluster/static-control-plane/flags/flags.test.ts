@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { parseYaml } from '../../../api/serializer/yaml-text.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { Simulation } from '../../../env/simulated/simulation.ts';
-import { defaultConfiguration } from '../../../kubeadm/files/configuration.ts';
-import { nodeFiles } from '../../../kubeadm/files/index.ts';
-import { manifestsDir, pkiDir } from '../../../kubeadm/files/layout.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { Simulation } from '../../../base/env/simulated/simulation.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { parseYaml } from '../../../kubernetes/api/serializer/yaml-text.ts';
 import { type Component, components, controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
 import { makePki } from '../../config/pki.ts';
+import { defaultConfiguration } from '../../kubeadm-files/configuration.ts';
+import { nodeFiles } from '../../kubeadm-files/index.ts';
+import { manifestsDir, pkiDir } from '../../kubeadm-files/layout.ts';
 import { KeyRing } from '../key-ring.ts';
 import { readSettings } from './index.ts';
 

@@ -1,9 +1,9 @@
 // Validates a control-plane component's command line and files, as the real program does when it starts.
 
-import { formatMicroTime } from '../../../api/time.ts';
-import { klog } from '../../../api/util/klog.ts';
-import { UsageError } from '../../../command/go-flags.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { UsageError } from '../../../base/command/go-flags.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { formatMicroTime } from '../../../kubernetes/api/time.ts';
+import { klog } from '../../../kubernetes/api/util/klog.ts';
 import type { Component } from '../../config/config.ts';
 import { CommandLine, FatalError, quote } from './command-line.ts';
 import { etcdSettings } from './etcd.ts';

@@ -1,12 +1,12 @@
 // The flags of kube-apiserver. Upstream: cmd/kube-apiserver/app/options.
 
-import { parseYaml } from '../../../api/serializer/yaml-text.ts';
-import { klog } from '../../../api/util/klog.ts';
-import { userOfProof } from '../../../controllers/certificates/client-proof.ts';
-import { sleep } from '../../../env/clock.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { includesCertificate } from '../../../kubeadm/files/certificates.ts';
-import { validationDates } from '../../../lib/async/date-steps.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { parseYaml } from '../../../kubernetes/api/serializer/yaml-text.ts';
+import { klog } from '../../../kubernetes/api/util/klog.ts';
+import { userOfProof } from '../../../kubernetes/controllers/certificates/client-proof.ts';
+import { includesCertificate } from '../../kubeadm-files/certificates.ts';
 import {
   dialError,
   nodeAt,
@@ -84,7 +84,7 @@ async function admissionConfiguration(startup: Startup) {
   }
 
   const { readAdmissionConfiguration } = await loadModule(
-    () => import('../../../apiserver/admission/configuration.ts'),
+    () => import('../../../kubernetes/apiserver/admission/configuration.ts'),
   );
   return readAdmissionConfiguration(text, (path) => included.get(path) ?? '');
 }

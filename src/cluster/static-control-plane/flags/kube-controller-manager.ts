@@ -1,6 +1,6 @@
 // The flags of kube-controller-manager. Upstream: cmd/kube-controller-manager/app/options.
 
-import { loadModule } from '../../../env/load-module.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
 import { readCa, readCidr, readFlagFile, readKeyPair, readServing } from './checks.ts';
 import { quote } from './command-line.ts';
 import { readCredentials } from './kubeconfig.ts';
@@ -44,7 +44,7 @@ async function controllerNames({ flags }: Startup): Promise<string[] | undefined
   const entries = flags.list('controllers');
   // These select the defaults, so the node's worker need not load every controller.
   if (entries.length === 0 || entries.join() === kubeadmControllers) return undefined;
-  const { controllers } = await loadModule(() => import('../../../controllers/registry.ts'));
+  const { controllers } = await loadModule(() => import('../../../kubernetes/controllers/registry.ts'));
 
   const selected: string[] = [];
   for (const entry of entries) {

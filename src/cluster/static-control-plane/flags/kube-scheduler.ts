@@ -1,7 +1,7 @@
 // The flags of kube-scheduler. Upstream: cmd/kube-scheduler/app/options.
 
-import { parseYaml } from '../../../api/serializer/yaml-text.ts';
-import { loadModule } from '../../../env/load-module.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { parseYaml } from '../../../kubernetes/api/serializer/yaml-text.ts';
 import { readFlagFile, readServing } from './checks.ts';
 import { readCredentials } from './kubeconfig.ts';
 import { defined, type Settings, type Startup } from './settings.ts';
@@ -16,7 +16,7 @@ interface ConnectionFields {
 async function readConfig(startup: Startup) {
   const text = await readFlagFile(startup, 'config');
   if (text === undefined) return undefined;
-  const { readSchedulerConfiguration } = await loadModule(() => import('../../../scheduler/config/read.ts'));
+  const { readSchedulerConfiguration } = await loadModule(() => import('../../../kubernetes/scheduler/config/read.ts'));
   const configuration = readSchedulerConfiguration(text);
   const connection = parseYaml(text)[0]?.value as ConnectionFields;
   return { configuration, ...connection };

@@ -1,14 +1,14 @@
 // The --kubeconfig of the scheduler and the controller manager. Upstream: client-go/tools/clientcmd.
 
-import { parseYaml } from '../../../api/serializer/yaml-text.ts';
-import { klog } from '../../../api/util/klog.ts';
-import { proofOf, userOfProof } from '../../../controllers/certificates/client-proof.ts';
-import { sleep } from '../../../env/clock.ts';
-import { includesCertificate } from '../../../kubeadm/files/certificates.ts';
-import { validationDates } from '../../../lib/async/date-steps.ts';
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { parseYaml } from '../../../kubernetes/api/serializer/yaml-text.ts';
+import { klog } from '../../../kubernetes/api/util/klog.ts';
+import { proofOf, userOfProof } from '../../../kubernetes/controllers/certificates/client-proof.ts';
 import { advertiseAddress } from '../../config/pki.ts';
+import { includesCertificate } from '../../kubeadm-files/certificates.ts';
 import { dialError, nodeAt, parseUrl, readFile, unknownAuthority } from './checks.ts';
 import { quote } from './command-line.ts';
 import type { Startup } from './settings.ts';

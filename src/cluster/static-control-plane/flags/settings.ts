@@ -1,15 +1,15 @@
 // What a component's flags and files determine, and what is needed to read them.
 
 import type { ManifestContext } from '../../../addons/addon.ts';
-import type { ApiServerConfig } from '../../../apiserver/config.ts';
-import type { EncryptionSettings } from '../../../apiserver/encryption/rules.ts';
-import type { ControllerManagerOptions } from '../../../controllers/index.ts';
-import type { ContainerHost } from '../../../cri/hosted-container.ts';
-import type { Clock } from '../../../env/clock.ts';
-import type { EtcdMemberConfig } from '../../../etcd/server/member-config.ts';
-import type { ControlPlaneNode } from '../../../kubeadm/files/layout.ts';
-import type { SchedulerOptions } from '../../../scheduler/index.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import type { ApiServerConfig } from '../../../kubernetes/apiserver/config.ts';
+import type { EncryptionSettings } from '../../../kubernetes/apiserver/encryption/rules.ts';
+import type { ControllerManagerOptions } from '../../../kubernetes/controllers/index.ts';
+import type { ContainerHost } from '../../../kubernetes/cri/hosted-container.ts';
+import type { EtcdMemberConfig } from '../../../kubernetes/etcd/server/member-config.ts';
+import type { SchedulerOptions } from '../../../kubernetes/scheduler/index.ts';
 import type { ClusterPki } from '../../config/pki.ts';
+import type { ControlPlaneNode } from '../../kubeadm-files/layout.ts';
 import type { KeyRing } from '../key-ring.ts';
 import type { CommandLine } from './command-line.ts';
 

@@ -1,19 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { openDB } from 'idb';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
 import type { Fault } from '../testing/browser.ts';
 
 vi.resetModules();
 afterAll(() => void vi.resetModules());
-const { openIndexedDbBlocks } = await import('../../../env/worker/indexeddb-blocks.ts');
-const { openIndexedDbDisk } = await import('../../../env/worker/indexeddb-disk.ts');
-const { backupOf, restoreBackup: restoreMember } = await import('../../../etcd/server/backup.ts');
+const { openIndexedDbBlocks } = await import('../../../base/env/worker/indexeddb-blocks.ts');
+const { openIndexedDbDisk } = await import('../../../base/env/worker/indexeddb-disk.ts');
+const { backupOf, restoreBackup: restoreMember } = await import('../../../kubernetes/etcd/server/backup.ts');
 const { collectLeftovers } = await import('../sandboxes/delete.ts');
 const { withSandboxFiles } = await import('../files/files.ts');
 const { createSandbox, importSandbox } = await import('../sandbox-file/import.ts');
-const { importEntries } = await import('../../../files/archive.ts');
-const { home, lessonStash } = await import('../../../files/path.ts');
+const { importEntries } = await import('../../../base/files/archive.ts');
+const { home, lessonStash } = await import('../../../base/files/path.ts');
 const { exportSandbox } = await import('../sandbox-file/export.ts');
 const { qualifiedId } = await import('../../learner/imported-id.ts');
 const { attemptOf } = await import('../../learner/progress.ts');

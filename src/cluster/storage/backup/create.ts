@@ -2,9 +2,9 @@
 //
 // Invariant: what cannot be read does not stop the rest, and is named in a warning that the file also records.
 
-import { hasDatabase } from '../../../env/indexeddb-connection.ts';
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { courseTitle, siteKey } from '../../browser/site.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { sizeOfDisks } from '../../sandbox/disk-index.ts';

@@ -1,14 +1,14 @@
 // Digests that detect a damaged backup, and that tell whether two sandboxes hold the same work.
 
-import { canonicalJson } from '../../../client/equality.ts';
-import type { Version } from '../../../etcd/mvcc/store.ts';
-import { readBackup } from '../../../etcd/server/backup.ts';
-import { loadSnapshot } from '../../../etcd/server/snapshot.ts';
-import { State } from '../../../etcd/server/state.ts';
-import { standardDirectories } from '../../../files/path.ts';
-import { digestOf } from '../../../image-store/bundled-registry.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
+import { standardDirectories } from '../../../base/files/path.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
+import { canonicalJson } from '../../../kubernetes/client/equality.ts';
+import type { Version } from '../../../kubernetes/etcd/mvcc/store.ts';
+import { readBackup } from '../../../kubernetes/etcd/server/backup.ts';
+import { loadSnapshot } from '../../../kubernetes/etcd/server/snapshot.ts';
+import { State } from '../../../kubernetes/etcd/server/state.ts';
+import { digestOf } from '../../../nodes/image-store/bundled-registry.ts';
 import { lessonStateKey, lessonStatesIn } from '../../learner/lesson-state.ts';
 import { type SandboxContent, sizeOfData } from '../../sandbox/sandbox-file.ts';
 import { storedStates } from '../etcd/stored-states.ts';

@@ -1,8 +1,8 @@
 // The backup file: a header line, a JSON manifest, and then the sandbox files.
 // See docs/contributing/storage-formats.md.
 
-import { attempt } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { isBackup, magic } from '../../sandbox/backup-magic.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 import { isSize, isStringMap } from '../../sandbox/sandbox-recipe.ts';

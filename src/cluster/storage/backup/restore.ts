@@ -3,9 +3,9 @@
 // Invariants: nothing is written before the file is verified, and no sandbox is listed before all are stored. Existing
 // sandboxes only get the backup's trash. An interrupted restore can be repeated.
 
-import type { TrashEntry } from '../../../files/trash-view.ts';
-import { sameBytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { TrashEntry } from '../../../base/files/trash-view.ts';
+import { sameBytes } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { invertLessonIds, type LessonIds, localLessonIds, renameLessons } from '../../learner/lesson-ids.ts';
 import { mergeLesson } from '../../learner/progress.ts';

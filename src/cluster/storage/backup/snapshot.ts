@@ -1,10 +1,10 @@
 // Reads as much of a sandbox as possible: without etcd, there are still its files, settings, volumes and images.
 
-import { sleep } from '../../../env/clock.ts';
-import { randomUuid } from '../../../env/random.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { randomUuid } from '../../../base/env/random.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { type LessonIds, renameLessons } from '../../learner/lesson-ids.ts';
 import { lessonsSetting } from '../../learner/sitting.ts';

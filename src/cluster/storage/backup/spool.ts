@@ -1,9 +1,9 @@
 // Temporary files in the origin private file system, which keep the parts of a backup out of memory.
 
-import { randomUuid } from '../../../env/random.ts';
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { concat } from '../../../lib/encoding/bytes.ts';
+import { randomUuid } from '../../../base/env/random.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { concat } from '../../../base/lib/encoding/bytes.ts';
 
 const folderName = 'backup';
 /** Real ms. A page cannot tell when the browser has finished downloading a file. */

@@ -1,7 +1,7 @@
 // Builds an etcd backup from keys and values alone, as for a replay of `whatif`.
 
-import { backupOf } from '../../../etcd/server/backup.ts';
-import { compareStrings } from '../../../lib/compare-strings.ts';
+import { compareStrings } from '../../../base/lib/compare-strings.ts';
+import { backupOf } from '../../../kubernetes/etcd/server/backup.ts';
 
 /** An empty etcd has revision 1. */
 const firstRevision = 2;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { NotMemberError } from '../../../etcd/errors.ts';
-import { backupOf } from '../../../etcd/server/backup.ts';
-import { backupOfState } from '../../../etcd/testing/backup.ts';
-import { startCluster } from '../../../etcd/testing/cluster.ts';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
+import { NotMemberError } from '../../../kubernetes/etcd/errors.ts';
+import { backupOf } from '../../../kubernetes/etcd/server/backup.ts';
+import { backupOfState } from '../../../kubernetes/etcd/testing/backup.ts';
+import { startCluster } from '../../../kubernetes/etcd/testing/cluster.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { controlPlaneNodes, kubeadmConfig } from '../../config/config.ts';
 import { filesBlob } from '../../static-control-plane/installed.ts';

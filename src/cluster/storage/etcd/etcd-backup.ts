@@ -1,9 +1,9 @@
 // Takes a backup of a running cluster's etcd, and restores one to the disks of its members. Backups serve forks, an
 // external etcd and earlier file formats. A copy of a sandbox has the disks instead (sandbox-file/process-disks.ts).
 
-import type { Disk } from '../../../env/disk.ts';
-import type { MemberInspection } from '../../../etcd/server/inspect.ts';
-import { linesOf } from '../../../lib/async/lines.ts';
+import type { Disk } from '../../../base/env/disk.ts';
+import { linesOf } from '../../../base/lib/async/lines.ts';
+import type { MemberInspection } from '../../../kubernetes/etcd/server/inspect.ts';
 import type { Cluster } from '../../cluster.ts';
 import { type ClusterConfig, nodeOfProcess, processes, withoutExternalHosts } from '../../config/config.ts';
 import { filesBlob, installedBlob, parseInstalled } from '../../static-control-plane/installed.ts';
@@ -57,7 +57,7 @@ async function memberWithRevision(cluster: Cluster, revision: number): Promise<s
 /** The state at `revision`, with its history unless etcd is external. Rejects if the snapshot is incomplete. */
 export async function backupAtRevision(cluster: Cluster, revision: number): Promise<string> {
   if (cluster.config.etcd) return backupOfExternal(cluster, revision);
-  const { backupAt } = await import('../../../etcd/server/backup.ts');
+  const { backupAt } = await import('../../../kubernetes/etcd/server/backup.ts');
   const member = await memberWithRevision(cluster, revision);
   const response = await fetchMember(cluster, `http://${member}:2379/v3/maintenance/snapshot`, { method: 'POST' });
   if (!response.ok || !response.body) throw new Error(`${member} did not return a snapshot: ${response.status}`);
@@ -89,7 +89,7 @@ export async function restoreMembers(
   openDisk: (member: string) => Disk,
   nodes?: NodeBlobs,
 ): Promise<void> {
-  const { markRemoved, membersIn, restoreBackup } = await import('../../../etcd/server/backup.ts');
+  const { markRemoved, membersIn, restoreBackup } = await import('../../../kubernetes/etcd/server/backup.ts');
   const all = memberNames(config, nodes).map((name) => ({ name, client: `${name}:2379` }));
   // A machine that keeps its files may have no static pod to run etcd. Any other gets the original manifest.
   const keepsFiles = (name: string) => nodeBlob(config, nodes, name, filesBlob);

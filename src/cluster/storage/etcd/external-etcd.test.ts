@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LocalNetwork } from '../../../env/node/local-network.ts';
-import { createNodeEnv } from '../../../env/node/node-env.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { createEtcdClient } from '../../../etcd/client/index.ts';
-import { startEtcdMember } from '../../../etcd/index.ts';
-import { type StandaloneEtcd, startStandaloneEtcd } from '../../../etcd/standalone.ts';
+import { LocalNetwork } from '../../../base/env/node/local-network.ts';
+import { createNodeEnv } from '../../../base/env/node/node-env.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { createEtcdClient } from '../../../kubernetes/etcd/client/index.ts';
+import { startEtcdMember } from '../../../kubernetes/etcd/index.ts';
+import { type StandaloneEtcd, startStandaloneEtcd } from '../../../kubernetes/etcd/standalone.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import type { ProcessStatus } from '../../cluster.ts';
 import { type ClusterConfig, defaultClusterConfig } from '../../config/config.ts';
@@ -18,7 +18,7 @@ const browser = vi.hoisted(() => ({
   names: new Set<string>(),
   full: false,
 }));
-vi.mock('../../../env/worker/indexeddb-disk.ts', () => ({
+vi.mock('../../../base/env/worker/indexeddb-disk.ts', () => ({
   openIndexedDbDisk(name: string) {
     if (browser.full && /\/etcd-\d/.test(name)) throw new Error('no space left on device');
     browser.names.add(name);

@@ -1,8 +1,8 @@
 // Switches the current sandbox between its built-in etcd and an external one.
 
-import { randomUuid } from '../../../env/random.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { randomUuid } from '../../../base/env/random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
 import { localServer } from '../../browser/server-access.ts';
 import type { Cluster, ConfirmExistingData } from '../../cluster.ts';
 import type { ExternalEtcd, ProcessRole } from '../../config/config.ts';
@@ -116,7 +116,7 @@ function upProcesses(cluster: Cluster, role: ProcessRole): string[] {
  * kept for `abandonEtcd`.
  */
 async function rebuildMembers(cluster: Cluster, store: string): Promise<void> {
-  const { createMemoryDisks } = await import('../../../env/simulated/memory-disk.ts');
+  const { createMemoryDisks } = await import('../../../base/env/simulated/memory-disk.ts');
   const { config } = cluster;
   await restoreMembers(store, config, createMemoryDisks().open);
   const backup = backupDisk(cluster);

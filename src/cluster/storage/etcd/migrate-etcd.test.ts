@@ -1,8 +1,8 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import type { Handler } from '../../../env/network.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { type StandaloneEtcd, startStandaloneEtcd } from '../../../etcd/standalone.ts';
+import type { Handler } from '../../../base/env/network.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { type StandaloneEtcd, startStandaloneEtcd } from '../../../kubernetes/etcd/standalone.ts';
 import { socketTo } from '../../testing/local-server.ts';
 import { type EtcdAccess, openTarget } from './migrate-etcd.ts';
 

@@ -3,14 +3,20 @@
 // Invariants: objects are copied in revision order; data that this sandbox does not own is never overwritten, even in a
 // race; an incomplete copy has a distinct marker and is redone.
 
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import type { LeaseTimeToLiveResponse, StatusResponse } from '../../../etcd/api/types.ts';
-import { prefixRangeEnd } from '../../../etcd/bytes.ts';
-import { TransportedClient } from '../../../etcd/client/index.ts';
-import { HttpTransport, type Transport } from '../../../etcd/client/transport.ts';
-import { type Compare, type EtcdClient, EtcdError, type KeyValue, type Op } from '../../../etcd/client/types.ts';
-import { grpc } from '../../../etcd/errors.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import type { LeaseTimeToLiveResponse, StatusResponse } from '../../../kubernetes/etcd/api/types.ts';
+import { prefixRangeEnd } from '../../../kubernetes/etcd/bytes.ts';
+import { TransportedClient } from '../../../kubernetes/etcd/client/index.ts';
+import { HttpTransport, type Transport } from '../../../kubernetes/etcd/client/transport.ts';
+import {
+  type Compare,
+  type EtcdClient,
+  EtcdError,
+  type KeyValue,
+  type Op,
+} from '../../../kubernetes/etcd/client/types.ts';
+import { grpc } from '../../../kubernetes/etcd/errors.ts';
 import type { LocalServer } from '../../config/plan.ts';
 import { holderKey } from '../../processes/external-etcd.ts';
 import { openServerConnection } from '../../processes/server-connection.ts';
@@ -84,7 +90,7 @@ async function read(store: EtcdAccess, at?: number): Promise<Content> {
 /** A backup for restoreBackup, of the current or a given revision. Rejects if that revision was compacted. */
 export async function backupFrom(store: EtcdAccess, at?: number): Promise<string> {
   const { revision, kvs, leases } = await read(store, at);
-  const { backupOf } = await import('../../../etcd/server/backup.ts');
+  const { backupOf } = await import('../../../kubernetes/etcd/server/backup.ts');
   return backupOf(
     revision,
     kvs,

@@ -1,7 +1,7 @@
 // Recovery of a stopped etcd. It runs in a worker, because only workers can open the journals.
 
 import * as Comlink from 'comlink';
-import type { RecoveryPlan } from '../../../etcd/server/recovery.ts';
+import type { RecoveryPlan } from '../../../kubernetes/etcd/server/recovery.ts';
 import type { Cluster, EtcdRecovery } from '../../cluster.ts';
 import { nodeOfProcess } from '../../config/config.ts';
 

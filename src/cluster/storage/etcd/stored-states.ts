@@ -1,8 +1,8 @@
 // What is stored on the disks of etcd's members, read without starting them.
 
-import { mountImage } from '../../../env/disk-image.ts';
-import { readMemberState } from '../../../etcd/server/recovery.ts';
-import type { State } from '../../../etcd/server/state.ts';
+import { mountImage } from '../../../base/env/disk-image.ts';
+import { readMemberState } from '../../../kubernetes/etcd/server/recovery.ts';
+import type { State } from '../../../kubernetes/etcd/server/state.ts';
 import type { ProcessDisks } from '../../sandbox/disk-index.ts';
 import { allData } from '../../static-control-plane/data-directory.ts';
 import { isEtcdMember } from '../sandbox-file/process-disks.ts';

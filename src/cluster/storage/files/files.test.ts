@@ -1,8 +1,8 @@
 import { IDBFactory } from 'fake-indexeddb';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { exportEntries } from '../../../files/archive.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import { nameOf, pathOf } from '../../../files/path.ts';
+import { exportEntries } from '../../../base/files/archive.ts';
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import { nameOf, pathOf } from '../../../base/files/path.ts';
 import { convertBrowser } from '../legacy/browser.ts';
 import { readStored } from '../sandboxes/settings.ts';
 import { stubBrowser, unstubBrowser } from '../testing/browser.ts';

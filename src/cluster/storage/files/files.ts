@@ -1,7 +1,7 @@
 // Opens the file system of a sandbox.
 
-import { FileTree } from '../../../files/file-tree.ts';
-import { openFileTree } from '../../../files/indexeddb.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { openFileTree } from '../../../base/files/indexeddb.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 import { filesDatabaseOf } from '../names.ts';
 import { currentSandbox } from '../sandboxes/list.ts';

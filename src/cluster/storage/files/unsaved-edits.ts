@@ -1,8 +1,8 @@
-// The editor's texts that the file system has refused, by file name. Like the file journal (src/files/store/journal.ts),
+// The editor's texts that the file system has refused, by file name. Like the file journal (src/base/files/store/journal.ts),
 // they are written to localStorage, which is synchronous and has a quota of its own. A sandbox file carries them as
 // settings.
 
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { currentSandbox } from '../sandboxes/list.ts';
 import { readSetting, type Settings, storedKeys, writeSetting } from '../sandboxes/settings.ts';
 

@@ -2,8 +2,8 @@
 //
 // Access to Web Storage goes through `attempt`, since it may be blocked or full.
 
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { sitePrefix } from '../../browser/site.ts';
 
 /** The learner whom a new browser starts with, and who gets the work of earlier releases. */

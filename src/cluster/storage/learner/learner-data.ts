@@ -2,7 +2,7 @@
 //
 // Invariant: adding never removes anything, and adding the same data again changes nothing.
 
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
 import { fieldsOf, readMap } from '../../learner/fields.ts';
 import { type ImportedLesson, mergeLessons, readRecords as readLessons } from '../../learner/imported-lesson.ts';
 import { localLessonIds } from '../../learner/lesson-ids.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
 import { readLessonProgress } from '../../learner/read-progress.ts';
 import { unsavedEdits } from '../files/unsaved-edits.ts';
 import { importSandbox } from '../sandbox-file/import.ts';

@@ -4,10 +4,10 @@
 // of another learner then erases the claimed sandboxes, and the database.
 
 import { deleteDB } from 'idb';
-import { sleep } from '../../../env/clock.ts';
-import { randomHex } from '../../../env/random.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { randomHex } from '../../../base/env/random.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
 import { Database } from '../database.ts';
 import { deleteOldLearner } from '../legacy/remains.ts';
 import { running } from '../sandboxes/access.ts';

@@ -3,7 +3,7 @@
 // Invariant: adding a result never replaces a different one. An ID only names a result in URLs, so it is kept
 // across browsers; a sitting finds its result by its paper and times.
 
-import { isObject } from '../../../lib/is-object.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { unusedId } from './exam-results.ts';
 import { type Change, type LearnerDatabase, put } from './records.ts';
 

@@ -1,7 +1,7 @@
 // Finds the working copies of assignment programs in a sandbox's files, including its lesson stash.
 
-import { pathsOfFileTree } from '../../../files/indexeddb.ts';
-import { basename, dirname, home, lessonStash } from '../../../files/path.ts';
+import { pathsOfFileTree } from '../../../base/files/indexeddb.ts';
+import { basename, dirname, home, lessonStash } from '../../../base/files/path.ts';
 import { ownIdPrefix } from '../../browser/site.ts';
 import { copyKey, type Version } from '../../learner/program.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';

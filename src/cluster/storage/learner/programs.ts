@@ -1,6 +1,6 @@
 // The learner's assignment programs, which all their sandboxes share. The file in a sandbox is a working copy.
 
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
 import {
   copyKey,
   digestOf,

@@ -1,6 +1,6 @@
 // The learner's name, class membership and preferences.
 
-import { isObject } from '../../../lib/is-object.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { put, records, watchStore } from './records.ts';
 
 interface Membership {

@@ -3,9 +3,9 @@
 
 import { openDB } from 'idb';
 import { afterEach, expect, test, vi } from 'vitest';
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { attemptOf, recordOfWork } from '../../learner/progress.ts';
 import { reportOf } from '../../learner/work-report.ts';
 import { createBackup } from '../backup/create.ts';

@@ -4,9 +4,9 @@
 // it can be repeated after an interruption. If the disk is full, the page works from the converted records in memory.
 
 import { deleteDB } from 'idb';
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { deleteIndexedDbDisks } from '../../../env/worker/indexeddb-disk.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { deleteIndexedDbDisks } from '../../../base/env/worker/indexeddb-disk.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { coursePrefix, sitePrefix } from '../../browser/site.ts';
 import { fieldsOf } from '../../learner/fields.ts';
 import { type ImportedLesson, mergeLessons, readRecords as readLessons } from '../../learner/imported-lesson.ts';

@@ -1,6 +1,6 @@
 // Recognizes what releases up to 0.7 stored in a browser. Only this file of the folder is loaded without need.
 
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 
 const oldKey = /^(drydock\/(?!layout$)|drydock-(clusters\/|sandbox$|migrated$)|(sandbox|separate)-[^/]+\/drydock\/)/;
 const oldDatabase = /^drydock-(learner\/|aside$|data\/[^/]+\/commit$)/;

@@ -1,9 +1,9 @@
 // Sends the objects of a `drydock up` cluster whose control plane ran in this browser, as in release 0.7, to the process
-// that now runs it (the other end is src/bridge/up/migration.ts). The sandbox is not changed.
+// that now runs it (the other end is src/cli/bridge/up/migration.ts). The sandbox is not changed.
 
-import type { KeyPairPem } from '../../../controllers/certificates/authority.ts';
-import { mountImage } from '../../../env/disk-image.ts';
-import { salvageBackup } from '../../../etcd/server/recovery.ts';
+import { mountImage } from '../../../base/env/disk-image.ts';
+import type { KeyPairPem } from '../../../kubernetes/controllers/certificates/authority.ts';
+import { salvageBackup } from '../../../kubernetes/etcd/server/recovery.ts';
 import type { ClusterPki } from '../../config/pki.ts';
 import { isEtcdMember, readProcessDisks } from '../sandbox-file/process-disks.ts';
 import { currentSandbox } from '../sandboxes/list.ts';

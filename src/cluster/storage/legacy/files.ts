@@ -3,11 +3,11 @@
 // Invariants: success means that their content has been read back from IndexedDB; an interrupted run can be repeated;
 // no file is overwritten.
 
-import { exportEntries, importEntries } from '../../../files/archive.ts';
-import { FileError } from '../../../files/file-system.ts';
-import { FileTree } from '../../../files/file-tree.ts';
-import { openFileTree, pathsOfFileTree } from '../../../files/indexeddb.ts';
-import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { exportEntries, importEntries } from '../../../base/files/archive.ts';
+import { FileError } from '../../../base/files/file-system.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { openFileTree, pathsOfFileTree } from '../../../base/files/indexeddb.ts';
+import { sameBytes } from '../../../base/lib/encoding/bytes.ts';
 import { addNamedFiles, type NamedFile } from '../../sandbox/named-files.ts';
 import { standInFiles } from '../files/files.ts';
 import { filesDatabaseOf } from '../names.ts';

@@ -1,8 +1,8 @@
 // Converts lesson progress and lesson states of formats 1 to 4, in which a reset replaced the progress and archived the
 // old one in its sandbox.
 
-import { attempt } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { count, fieldsOf, readMap, textSet } from '../../learner/fields.ts';
 import { lessonStateKey, readLessonState } from '../../learner/lesson-state.ts';
 import { type LessonProgress, lessonKey, notStarted, type Progress } from '../../learner/progress.ts';

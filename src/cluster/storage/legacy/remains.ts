@@ -1,7 +1,7 @@
 // Deletes old data that the conversion had no room for, and that the next conversion would otherwise bring back.
 
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { deleteIndexedDbDisks } from '../../../env/worker/indexeddb-disk.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { deleteIndexedDbDisks } from '../../../base/env/worker/indexeddb-disk.ts';
 import { sitePrefix } from '../../browser/site.ts';
 import { isOldDatabase, isSharedKey } from './detect.ts';
 import { commitRecordOf, entriesIn, entryPrefix, readLocalStorage, settingAt, unlisted } from './stored.ts';

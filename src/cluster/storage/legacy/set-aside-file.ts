@@ -1,8 +1,8 @@
 // The sandbox that storage format 1 set aside when another was opened: a sandbox file, and volumes beside those of the
 // first sandbox.
 
-import { hasDatabase } from '../../../env/indexeddb-connection.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
 import { siteKey } from '../../browser/site.ts';
 import { unpackSandbox } from '../../sandbox/sandbox-file.ts';
 import { asideDisk, diskOf, firstId, volumeSetKey, volumesOf } from '../names.ts';

@@ -2,10 +2,10 @@
 //
 // Invariant: the old copy is deleted only after the new one was read back.
 
-import { hasDatabase } from '../../../env/indexeddb-connection.ts';
-import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { digestOf } from '../../../image-store/bundled-registry.ts';
-import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { deleteIndexedDbDisks, openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { sameBytes } from '../../../base/lib/encoding/bytes.ts';
+import { digestOf } from '../../../nodes/image-store/bundled-registry.ts';
 import { siteKey } from '../../browser/site.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 import { type SandboxContent, sizeOfData } from '../../sandbox/sandbox-file.ts';

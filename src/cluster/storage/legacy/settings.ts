@@ -1,7 +1,7 @@
 // Releases up to 0.7 kept the learner's data among the "drydock/..." settings, in the browser and in files. This takes
 // it out, and converts what remains a sandbox's.
 
-import { lessonStash } from '../../../files/path.ts';
+import { lessonStash } from '../../../base/files/path.ts';
 import { fieldsOf } from '../../learner/fields.ts';
 import { type ImportedLesson, isTexts, readRecords, splitLessons } from '../../learner/imported-lesson.ts';
 import { type LessonProgress, mergeLesson, notStarted } from '../../learner/progress.ts';

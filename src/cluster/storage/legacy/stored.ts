@@ -1,8 +1,8 @@
 // Reads what releases up to 0.7 stored for this site in localStorage and IndexedDB, without changing it.
 
 import { openDB } from 'idb';
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { readIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
 import { sitePrefix } from '../../browser/site.ts';
 import { fieldsOf } from '../../learner/fields.ts';
 import { isTexts } from '../../learner/imported-lesson.ts';

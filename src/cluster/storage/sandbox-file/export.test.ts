@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { pathOf } from '../../../files/path.ts';
+import { pathOf } from '../../../base/files/path.ts';
 import { withSandboxFiles } from '../files/files.ts';
 import { settingsOf } from '../sandboxes/settings.ts';
 import { stubBrowser, unstubBrowser } from '../testing/browser.ts';

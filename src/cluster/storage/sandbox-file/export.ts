@@ -1,10 +1,10 @@
 // Reads a whole sandbox from its disks, whether it is running or stopped.
 // See process-disks.ts for what a copy guarantees.
 
-import { timeoutSignal } from '../../../env/clock.ts';
-import { hasDatabase } from '../../../env/indexeddb-connection.ts';
-import { ScaledClock, wallNow } from '../../../env/scaled-clock.ts';
-import { exportEntries } from '../../../files/archive.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { ScaledClock, wallNow } from '../../../base/env/scaled-clock.ts';
+import { exportEntries } from '../../../base/files/archive.ts';
 import type { Cluster, TransferOptions } from '../../cluster.ts';
 import { lessonsSetting, lessonsUsedIn } from '../../learner/sitting.ts';
 import type { ProcessDisks } from '../../sandbox/disk-index.ts';

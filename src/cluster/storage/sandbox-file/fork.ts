@@ -1,8 +1,8 @@
 // A sandbox file with the objects of an earlier revision. Unlike a copy, it has no disks: no volumes, images, node files
 // or other data directories of etcd.
 
-import { keyRingBlob } from '../../../apiserver/encryption/rules.ts';
-import { historyUntil } from '../../../trace/history.ts';
+import { historyUntil } from '../../../base/trace/history.ts';
+import { keyRingBlob } from '../../../kubernetes/apiserver/encryption/rules.ts';
 import type { Cluster } from '../../cluster.ts';
 import { controlPlaneNodes } from '../../config/config.ts';
 import { packSandbox, type SandboxContent } from '../../sandbox/sandbox-file.ts';

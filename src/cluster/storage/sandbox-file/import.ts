@@ -2,10 +2,10 @@
 //
 // Invariant: a sandbox is written under a new ID and listed last, so a failure leaves nothing to roll back.
 
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { importEntries } from '../../../files/archive.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { importEntries } from '../../../base/files/archive.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { allNodes, type ClusterConfig } from '../../config/config.ts';

@@ -7,9 +7,9 @@
 // Invariant: all disks are read as they were at one moment. Raft survives a power cut of all members, but not one
 // member returning to an earlier state than the others: it would forget votes and entries that they have relied on.
 
-import type { DiskImage } from '../../../env/disk-image.ts';
-import { withDisksPaused } from '../../../env/worker/disk-pause.ts';
-import { readDiskImage, writeDiskImage } from '../../../env/worker/indexeddb-image.ts';
+import type { DiskImage } from '../../../base/env/disk-image.ts';
+import { withDisksPaused } from '../../../base/env/worker/disk-pause.ts';
+import { readDiskImage, writeDiskImage } from '../../../base/env/worker/indexeddb-image.ts';
 import { isProcessName, type ProcessDisks } from '../../sandbox/disk-index.ts';
 import { diskOf, imageDiskOf } from '../names.ts';
 

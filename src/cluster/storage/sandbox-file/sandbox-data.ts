@@ -1,13 +1,13 @@
 // The binary data of a sandbox file: disks (volumes, snapshots, node directories) and imported images, read from this
 // browser's storage and written back to it.
 
-import { chunkSize } from '../../../env/block-store.ts';
-import type { DiskCopy } from '../../../env/disk-copy.ts';
-import { exportDisks, openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
-import { openIndexedDbDisk, readIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { BlobCache, type LoadedImage } from '../../../image-store/blob-cache.ts';
-import { verifyDigest } from '../../../image-store/bundled-registry.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { chunkSize } from '../../../base/env/block-store.ts';
+import type { DiskCopy } from '../../../base/env/disk-copy.ts';
+import { exportDisks, openIndexedDbBlocks } from '../../../base/env/worker/indexeddb-blocks.ts';
+import { openIndexedDbDisk, readIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { BlobCache, type LoadedImage } from '../../../nodes/image-store/blob-cache.ts';
+import { verifyDigest } from '../../../nodes/image-store/bundled-registry.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { readSandboxData, sizeOfData } from '../../sandbox/sandbox-file.ts';
 import type { DataIndex } from '../../sandbox/sandbox-recipe.ts';

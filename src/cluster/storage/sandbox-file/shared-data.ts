@@ -1,16 +1,16 @@
 // The volumes and images of a file for others. It has only those that were chosen, and no deleted data on its disks.
 
+import { type DiskCopy, openDiskCopy } from '../../../base/env/disk-copy.ts';
+import { exportDisks, listDisks } from '../../../base/env/worker/indexeddb-blocks.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import {
   listDisk as dockerListDisk,
   diskOf as dockerVolumeDisk,
   readVolumeList,
   writeVolumeList,
-} from '../../../dockerd/volumes.ts';
-import { type DiskCopy, openDiskCopy } from '../../../env/disk-copy.ts';
-import { exportDisks, listDisks } from '../../../env/worker/indexeddb-blocks.ts';
-import type { LoadedImage } from '../../../image-store/blob-cache.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { eraseDeletedData } from '../../../machine/block/ext4-erase.ts';
+} from '../../../nodes/dockerd/volumes.ts';
+import type { LoadedImage } from '../../../nodes/image-store/blob-cache.ts';
+import { eraseDeletedData } from '../../../nodes/machine/block/ext4-erase.ts';
 import type { TransferOptions } from '../../cluster.ts';
 import { packSandbox } from '../../sandbox/sandbox-file.ts';
 import type { SandboxRecipe } from '../../sandbox/sandbox-recipe.ts';

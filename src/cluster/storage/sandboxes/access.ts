@@ -1,7 +1,7 @@
 // Exclusive access to a sandbox. Running, writing, reading and deleting it all take the same Web Lock.
 
-import { timeoutSignal } from '../../../env/clock.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import type { Cluster } from '../../cluster.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';

@@ -2,9 +2,9 @@
 //
 // Invariant: data is erased only if the learner has a claim to it but no entry, and only under its lock.
 
-import { hasDatabase } from '../../../env/indexeddb-connection.ts';
-import { deleteIndexedDbDisks } from '../../../env/worker/indexeddb-disk.ts';
-import { deleteFileTree } from '../../../files/indexeddb.ts';
+import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { deleteIndexedDbDisks } from '../../../base/env/worker/indexeddb-disk.ts';
+import { deleteFileTree } from '../../../base/files/indexeddb.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import { sitePrefix } from '../../browser/site.ts';
 import { unsavedEdits } from '../files/unsaved-edits.ts';

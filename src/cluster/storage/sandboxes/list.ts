@@ -2,9 +2,9 @@
 //
 // Invariant: one transaction lists a sandbox with its settings, and one removes them.
 
-import { randomHex } from '../../../env/random.ts';
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
+import { randomHex } from '../../../base/env/random.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 import { type Change, put, records, update, watchStore } from '../learner/records.ts';
 import { firstId, idPrefix } from '../names.ts';

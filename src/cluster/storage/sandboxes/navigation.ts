@@ -2,8 +2,8 @@
 //
 // Access to sessionStorage goes through `attempt`, since it may be blocked.
 
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { sitePrefix } from '../../browser/site.ts';
 import { dockerClusterOf, lessonSlot, type Sandbox } from '../../sandbox/kinds.ts';
 import { isPresetSlot, presets } from '../../sandbox/presets.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { randomHex, randomInt, seededRandom } from '../../../env/random.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { randomHex, randomInt, seededRandom } from '../../../base/env/random.ts';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
 import type { WorkerCluster } from '../../browser/worker-cluster.ts';
 import { type SandboxContent, sizeOfData, unpackSandbox } from '../../sandbox/sandbox-file.ts';
 import { openSandboxFiles } from '../files/files.ts';

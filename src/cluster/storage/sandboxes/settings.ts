@@ -1,6 +1,6 @@
 // A sandbox's settings. They are stored under its ID, as texts under the "drydock/..." keys of a sandbox file.
 
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import type { ClusterConfig } from '../../config/config.ts';
 import { storedConfig } from '../../sandbox/stored-config.ts';
 import { type Change, type LearnerDatabase, put, records, watchStore } from '../learner/records.ts';

@@ -1,13 +1,13 @@
 // How much storage sandboxes use, and the error for when it runs out.
 
 import { openDB } from 'idb';
-import { chunkSize } from '../../../env/block-store.ts';
-import { hasErrorName } from '../../../env/indexeddb-connection.ts';
-import { journalFolder } from '../../../env/worker/indexeddb-disk.ts';
-import { sizeOfJournals } from '../../../env/worker/journal.ts';
-import { FileError } from '../../../files/file-system.ts';
-import { sizeOfFileTree } from '../../../files/indexeddb.ts';
-import { formatMegabytes } from '../../../lib/encoding/bytes.ts';
+import { chunkSize } from '../../../base/env/block-store.ts';
+import { hasErrorName } from '../../../base/env/indexeddb-connection.ts';
+import { journalFolder } from '../../../base/env/worker/indexeddb-disk.ts';
+import { sizeOfJournals } from '../../../base/env/worker/journal.ts';
+import { FileError } from '../../../base/files/file-system.ts';
+import { sizeOfFileTree } from '../../../base/files/indexeddb.ts';
+import { formatMegabytes } from '../../../base/lib/encoding/bytes.ts';
 import { databasesOf, filesDatabaseOf } from '../names.ts';
 import { settingsOf } from './settings.ts';
 

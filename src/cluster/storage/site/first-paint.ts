@@ -1,7 +1,7 @@
 // A copy of the last learner's layout in localStorage. The manual, and screens that precede the learner's database,
 // take their theme from it.
 
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { isGuest } from '../learner/identity.ts';
 import { learnerSettings } from '../learner/settings.ts';
 

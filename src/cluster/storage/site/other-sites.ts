@@ -1,7 +1,7 @@
 // Finds and opens the work that other sites stored at this origin. They may have been replaced, renamed or moved.
 
-import { databaseNames } from '../../../env/indexeddb-connection.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import { coursePrefix, otherSiteSetting, ownSiteKey, prefixOfSite, siteKey } from '../../browser/site.ts';
 import { learnerDatabasePrefix } from '../learner/identity.ts';
 import { learnerSettings } from '../learner/settings.ts';

@@ -1,7 +1,7 @@
 // A page in the back/forward cache may be that of a learner who has since left. It also cannot close a connection, and
 // in WebKit that blocks the deletion of the database, and every later attempt to open it.
 
-import { connections } from '../../../env/indexeddb-connection.ts';
+import { connections } from '../../../base/env/indexeddb-connection.ts';
 
 /** For `pagehide` and `pageshow`. */
 export const usesPageCache = (event: Event): boolean => (event as PageTransitionEvent).persisted;

@@ -1,12 +1,12 @@
 // Writes sandboxes in storage format 1, with its literal names, and reads any sandbox back. Every part of a sandbox
 // holds the same marker text.
 
-import { openIndexedDbBlocks } from '../../../env/worker/indexeddb-blocks.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
-import { backupOf } from '../../../etcd/server/backup.ts';
-import { BlobCache } from '../../../image-store/blob-cache.ts';
-import { digestOf } from '../../../image-store/bundled-registry.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { openIndexedDbBlocks } from '../../../base/env/worker/indexeddb-blocks.ts';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { backupOf } from '../../../kubernetes/etcd/server/backup.ts';
+import { BlobCache } from '../../../nodes/image-store/blob-cache.ts';
+import { digestOf } from '../../../nodes/image-store/bundled-registry.ts';
 import { defaultClusterConfig } from '../../config/config.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 import { packSandbox } from '../../sandbox/sandbox-file.ts';

@@ -3,7 +3,7 @@
 import variant from '@jitl/quickjs-wasmfile-release-sync';
 import { newQuickJSWASMModuleFromVariant, newVariant, type QuickJSWASMModule } from 'quickjs-emscripten-core';
 import { transform } from 'sucrase';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { memoryMiB, ProgramError } from './errors.ts';
 
 const initialMemoryMiB = 16;

@@ -2,10 +2,10 @@
 //
 // Invariant: no function here does I/O. The arguments are any JSON, whatever their types say.
 
-import { withCrypto } from '../../../env/crypto.ts';
-import type { Env } from '../../../env/env.ts';
-import { randomInt, randomUuid } from '../../../env/random.ts';
-import { attempt, messageOf } from '../../../lib/errors.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import type { Env } from '../../../base/env/env.ts';
+import { randomInt, randomUuid } from '../../../base/env/random.ts';
+import { attempt, messageOf } from '../../../base/lib/errors.ts';
 
 export interface HostOptions {
   env: Pick<Env, 'clock' | 'random'>;

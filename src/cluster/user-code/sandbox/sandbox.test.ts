@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, onTestFinished, test } from 'vitest';
-import { Simulation } from '../../../env/simulated/simulation.ts';
+import { Simulation } from '../../../base/env/simulated/simulation.ts';
 import { compile, loadEngine } from './engine.ts';
 import { failureOf } from './errors.ts';
 import { Sandbox } from './sandbox.ts';

@@ -3,7 +3,7 @@
 // Invariant: the program can call only the functions that it was given, and all its work is charged to the budget.
 
 import type { QuickJSContext, QuickJSHandle, QuickJSWASMModule } from 'quickjs-emscripten-core';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { discardEngine } from './engine.ts';
 import { failureOf, ProgramError } from './errors.ts';
 import { guestSource } from './guest/main.ts';

@@ -1,8 +1,8 @@
 // Diagnoses nodes and Services that look healthy although the overlay is broken, and pods that wait for flanneld.
 
 import { namespace } from '../../../addons/flannel/names.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { type ClusterReader, eventsAbout, keyOf } from '../../cluster-reader.ts';
 import { objectList, readyField } from '../../diagnose/network/observations.ts';
 import { logTail } from '../../diagnose/pods/log-lines.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { configMapName, namespace } from '../../../addons/flannel/names.ts';
-import { addonStateKey } from '../../../api/addon-state.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import type { RouterFaults } from '../../../network/underlay.ts';
+import { addonStateKey } from '../../../kubernetes/api/addon-state.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import type { RouterFaults } from '../../../nodes/network/underlay.ts';
 import { keyOf } from '../../cluster-reader.ts';
 import { explain } from '../../diagnose/diagnose.ts';
 import { dialFault } from '../../diagnose/network/dial.ts';

@@ -2,12 +2,12 @@
 
 import { configMapName, namespace } from '../../../addons/flannel/names.ts';
 import { type NetConf, parseNetConf } from '../../../addons/flannel/net-conf.ts';
-import type { ConfigMap, Node, Pod } from '../../../api/generated/types.ts';
-import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
-import { apiPath } from '../../../api/paths.ts';
-import { containsCidr } from '../../../api/util/ip.ts';
-import { attempt } from '../../../lib/errors.ts';
-import type { RouterFaults } from '../../../network/underlay.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { ConfigMap, Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isEmulatedNode } from '../../../kubernetes/api/helpers/emulated-node.ts';
+import { apiPath } from '../../../kubernetes/api/paths.ts';
+import { containsCidr } from '../../../kubernetes/api/util/ip.ts';
+import type { RouterFaults } from '../../../nodes/network/underlay.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import type { PacketLoss } from '../../diagnose/network/packet-loss.ts';
 import { vxlanPort } from '../../faults/fault-causes.ts';

@@ -3,8 +3,8 @@
 import type { Gateway, HTTPRoute } from '../../../addons/gateway-api/api.ts';
 import { groupKind, namespaceOf } from '../../../addons/gateway-api/model/references.ts';
 import { backendRefsOf } from '../../../addons/gateway-api/model/rules.ts';
-import type { Condition } from '../../../api/generated/types.ts';
-import { findCondition } from '../../../client/conditions.ts';
+import type { Condition } from '../../../kubernetes/api/generated/types.ts';
+import { findCondition } from '../../../kubernetes/client/conditions.ts';
 import { causeIn, stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find, keyOf, podsOf } from '../../cluster-reader.ts';
 import { explainBackend, firstFault } from '../../diagnose/network/service.ts';

@@ -4,8 +4,8 @@ import { type GatewayClass, group, type Reference, type ReferenceGrant } from '.
 import { isPermitted } from '../../../addons/gateway-api/model/references.ts';
 import { componentName, controllerName, istioClass, systemNamespace } from '../../../addons/gateway-api/names.ts';
 import { istioNamespace } from '../../../addons/istio/api/names.ts';
-import type { Condition } from '../../../api/generated/types.ts';
-import { findCondition } from '../../../client/conditions.ts';
+import type { Condition } from '../../../kubernetes/api/generated/types.ts';
+import { findCondition } from '../../../kubernetes/client/conditions.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find, type KubeObject, keyOf } from '../../cluster-reader.ts';
 import { conditionField, objectList } from '../../diagnose/network/observations.ts';

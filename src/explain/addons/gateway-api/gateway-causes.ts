@@ -2,7 +2,7 @@
 
 import { group } from '../../../addons/gateway-api/api.ts';
 import { className, controllerName } from '../../../addons/gateway-api/names.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, type Fix, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 import {

@@ -2,8 +2,8 @@
 
 import type { Gateway, GatewayClass, Listener } from '../../../addons/gateway-api/api.ts';
 import { namespaceOf } from '../../../addons/gateway-api/model/references.ts';
-import type { Deployment } from '../../../api/generated/types.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Deployment } from '../../../kubernetes/api/generated/types.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, ownedBy } from '../../cluster-reader.ts';
 import { firstFault } from '../../diagnose/network/service.ts';

@@ -4,7 +4,7 @@ import { type Gateway, group, type HTTPRoute } from '../../../addons/gateway-api
 import { parentGateway, selectedListeners } from '../../../addons/gateway-api/model/attachment.ts';
 import { proxyImage } from '../../../addons/gateway-api/names.ts';
 import { adminPort } from '../../../addons/routing/proxy-container.ts';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { find, keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';

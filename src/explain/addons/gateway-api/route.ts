@@ -11,10 +11,10 @@ import {
 } from '../../../addons/gateway-api/model/attachment.ts';
 import { groupKind, namespaceOf } from '../../../addons/gateway-api/model/references.ts';
 import { isProblem } from '../../../addons/gateway-api/model/snapshot.ts';
-import type { Condition, Namespace } from '../../../api/generated/types.ts';
-import { findCondition } from '../../../client/conditions.ts';
-import { semanticEqual } from '../../../client/equality.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Condition, Namespace } from '../../../kubernetes/api/generated/types.ts';
+import { findCondition } from '../../../kubernetes/client/conditions.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { conditionField } from '../../diagnose/network/observations.ts';

@@ -1,8 +1,8 @@
 // Warns about containers that run an older image than the one that their tag refers to in the registry.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import { parseImageReference } from '../../../cri/image-reference.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { localhostPortOf, serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import { parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
 import { type Cause, defineCauses } from '../../causes/cause.ts';
 import { type Restart, restartAdvice } from '../../causes/restart.ts';
 import { type ClusterReader, inspectContainer } from '../../cluster-reader.ts';

@@ -2,7 +2,7 @@
 
 import { withDefaults } from '../../../addons/ingress-nginx/access.ts';
 import type { RouteMatch } from '../../../addons/routing/model.ts';
-import type { Ingress } from '../../../api/generated/types.ts';
+import type { Ingress } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';

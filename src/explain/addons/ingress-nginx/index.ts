@@ -1,6 +1,6 @@
 // The diagnoses of Ingresses.
 
-import type { Ingress } from '../../../api/generated/types.ts';
+import type { Ingress } from '../../../kubernetes/api/generated/types.ts';
 import { proxyDiagnoses } from '../proxies/evidence.ts';
 import type { AddonDiagnoses } from '../registry.ts';
 import { explainIngress } from './ingress.ts';

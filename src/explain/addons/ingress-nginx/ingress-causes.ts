@@ -1,7 +1,7 @@
 // The causes for which an Ingress is not served, or ingress-nginx fails a request.
 
 import { describeUnenforced } from '../../../addons/ingress-nginx/access.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 import { describeOutage, type Outage } from '../common.ts';

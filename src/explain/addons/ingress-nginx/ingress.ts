@@ -1,10 +1,10 @@
 // Diagnoses an Ingress by its class, Services, controller and rules.
 
 import { primaryOf } from '../../../addons/ingress-nginx/access.ts';
-import { addonSpecOf } from '../../../api/addon-state.ts';
-import type { Ingress, IngressClass, Node, Pod } from '../../../api/generated/types.ts';
-import { isCanary } from '../../../api/support/ingress-annotations.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import { addonSpecOf } from '../../../kubernetes/api/addon-state.ts';
+import type { Ingress, IngressClass, Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isCanary } from '../../../kubernetes/api/support/ingress-annotations.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { causeIn, stuckOn } from '../../causes/ranking.ts';

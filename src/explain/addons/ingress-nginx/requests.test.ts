@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ingress } from '../../../api/generated/types.ts';
+import type { Ingress } from '../../../kubernetes/api/generated/types.ts';
 import { describeCause } from '../../causes/render.ts';
 import { type Fixture, fakeCluster, object, pod, service } from '../../testing/fake-cluster.ts';
 import { diagnoses } from './index.ts';

@@ -1,8 +1,8 @@
 // Reads the requests in the log of the page's ingress controller, which is a real nginx.
 
 import { configurationChanged } from '../../../addons/ingress-nginx/log-lines.ts';
-import type { Ingress, Pod } from '../../../api/generated/types.ts';
-import { apiPath } from '../../../api/paths.ts';
+import type { Ingress, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../../kubernetes/api/paths.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../../cluster-reader.ts';
 import { type Recorded, type RequestSource, withoutPort } from '../proxies/recorded.ts';
 import { diagnose } from './failed-request.ts';

@@ -6,15 +6,15 @@ import {
   primaryOf,
   unenforcedOnCanary,
 } from '../../../addons/ingress-nginx/access.ts';
-import type { ConfigMap, Ingress, Node, Secret } from '../../../api/generated/types.ts';
-import { isEmulatedNode } from '../../../api/helpers/emulated-node.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { ConfigMap, Ingress, Node, Secret } from '../../../kubernetes/api/generated/types.ts';
+import { isEmulatedNode } from '../../../kubernetes/api/helpers/emulated-node.ts';
 import {
   isCanary,
   isOlder,
   passwordSecretOf,
   readIngressAnnotations,
-} from '../../../api/support/ingress-annotations.ts';
-import { attempt } from '../../../lib/errors.ts';
+} from '../../../kubernetes/api/support/ingress-annotations.ts';
 import { argsOf, type ClusterReader, find, keyOf } from '../../cluster-reader.ts';
 import { field, locatedAt } from '../../observation.ts';
 import type { Rule } from '../../rules/rule.ts';

@@ -1,7 +1,7 @@
 // Finds the rules of an Ingress that apply to a host and path.
 
-import type { Ingress } from '../../../api/generated/types.ts';
-import { readIngressAnnotations } from '../../../api/support/ingress-annotations.ts';
+import type { Ingress } from '../../../kubernetes/api/generated/types.ts';
+import { readIngressAnnotations } from '../../../kubernetes/api/support/ingress-annotations.ts';
 import { field } from '../../observation.ts';
 import { withoutPort } from '../proxies/recorded.ts';
 

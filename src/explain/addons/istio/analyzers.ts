@@ -3,7 +3,7 @@
 import { istioNamespace, meshConfigMap } from '../../../addons/istio/api/index.ts';
 import { securityWarnings } from '../../../addons/istio/api/security/compile.ts';
 import { validate } from '../../../addons/istio/validation/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { record } from '../../observation.ts';
 import { explainOutage } from '../common.ts';

@@ -1,8 +1,8 @@
 // Finds pods without a sidecar that call a Service whose routes or policies need one.
 
 import { proxyTypeOf } from '../../../addons/istio/api/index.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { splitKind } from '../../../api/qualified-kind.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { ranked } from '../../causes/ranking.ts';
 import { argvOf } from '../../diagnose/containers/command-line.ts';
 import { dialled, serviceAt } from '../../diagnose/network/dial.ts';

@@ -1,6 +1,6 @@
 // What the mesh does to a connection, whether that is predicted or a proxy recorded it.
 
-import type { ServicePort } from '../../../api/generated/types.ts';
+import type { ServicePort } from '../../../kubernetes/api/generated/types.ts';
 import { defineCauses, type Location } from '../../causes/cause.ts';
 import { argsAt } from '../../diagnose/network/observations.ts';
 import { code, joinSentences, type ObjectKey } from '../../explanation.ts';

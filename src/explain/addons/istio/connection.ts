@@ -12,7 +12,7 @@ import { attributeOf } from '../../../addons/istio/api/security/attributes.ts';
 import { authorize } from '../../../addons/istio/api/security/authorize.ts';
 import type { Condition, Policy, PolicySource } from '../../../addons/istio/api/security/config.ts';
 import { securityConfigFor } from '../../../addons/istio/api/security/select.ts';
-import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
+import type { Pod, Service, ServicePort } from '../../../kubernetes/api/generated/types.ts';
 import { type Cause, withoutAdvice } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';

@@ -13,8 +13,8 @@ import {
   serviceHostname,
   type VirtualService,
 } from '../../../addons/istio/api/index.ts';
-import type { Service } from '../../../api/generated/types.ts';
-import type { Labels } from '../../../api/selection/labels.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import type { Labels } from '../../../kubernetes/api/selection/labels.ts';
 import { keyOf } from '../../cluster-reader.ts';
 import { closestMatch } from '../../explanation.ts';
 import { at, fullName, keysOf, type Messages } from './messages.ts';

@@ -8,8 +8,8 @@ import {
   resolveGateway,
   type VirtualService,
 } from '../../../addons/istio/api/index.ts';
-import type { Secret, Service } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
+import type { Secret, Service } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
 import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';
 import { portsField } from '../../diagnose/network/observations.ts';
 import { closestMatch } from '../../explanation.ts';

@@ -1,7 +1,7 @@
 // The diagnoses of the service mesh: presents the analyzers' messages by object.
 
 import { istioResources, proxyPorts, proxyTypeOf } from '../../../addons/istio/api/index.ts';
-import type { Container, Pod, Service } from '../../../api/generated/types.ts';
+import type { Container, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, type KubeObject, keyOf, podsOf } from '../../cluster-reader.ts';

@@ -3,8 +3,8 @@
 import { istioLabels, istioNamespace, proxyTypeOf } from '../../../addons/istio/api/index.ts';
 import { peerWorkloadOf } from '../../../addons/istio/api/records.ts';
 import { ignoredNamespaces, skipReason } from '../../../addons/istio/inject/inject.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { getControllerOf } from '../../../client/controller/owner-references.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { getControllerOf } from '../../../kubernetes/client/controller/owner-references.ts';
 import { type KubeObject, keyOf } from '../../cluster-reader.ts';
 import { field, locatedAt } from '../../observation.ts';
 import { meshCauses as causes, type Injection } from './mesh-causes.ts';

@@ -1,6 +1,6 @@
 // What analyzers report: causes whose words also have the code, and any headline, that `istioctl analyze` prints.
 
-import { splitKind } from '../../../api/qualified-kind.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
 import { type Cause, type Words, wordsOf } from '../../causes/cause.ts';
 import { describeCause } from '../../causes/render.ts';
 import { type KubeObject, keyOf } from '../../cluster-reader.ts';

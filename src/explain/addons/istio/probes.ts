@@ -1,7 +1,7 @@
 // The probes of pods that have a proxy.
 
 import { proxyContainerName } from '../../../addons/istio/api/names.ts';
-import type { Pod, Probe } from '../../../api/generated/types.ts';
+import type { Pod, Probe } from '../../../kubernetes/api/generated/types.ts';
 import { keyOf } from '../../cluster-reader.ts';
 import type { Observation } from '../../observation.ts';
 import { meshConnectionCauses } from './connection-causes.ts';

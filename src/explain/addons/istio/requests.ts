@@ -12,7 +12,7 @@ import {
   type VirtualService,
 } from '../../../addons/istio/api/index.ts';
 import { proxyContainerName } from '../../../addons/istio/api/names.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';

@@ -2,7 +2,7 @@
 
 import { meshGateway } from '../../../addons/istio/api/index.ts';
 import type { ShadowedRoute } from '../../../addons/istio/api/shadowed-routes.ts';
-import { formatLabels, type Labels } from '../../../api/selection/labels.ts';
+import { formatLabels, type Labels } from '../../../kubernetes/api/selection/labels.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { argsAt, showLabels } from '../../diagnose/network/observations.ts';
 import { code, formatList, type ObjectKey } from '../../explanation.ts';

@@ -13,10 +13,17 @@ import {
   servicePortProtocol,
   workloadOf,
 } from '../../../addons/istio/api/index.ts';
-import type { ConfigMap, Deployment, Namespace, Pod, Service, ServicePort } from '../../../api/generated/types.ts';
-import type { Labels } from '../../../api/selection/labels.ts';
-import type { Resource } from '../../../client/resources.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type {
+  ConfigMap,
+  Deployment,
+  Namespace,
+  Pod,
+  Service,
+  ServicePort,
+} from '../../../kubernetes/api/generated/types.ts';
+import type { Labels } from '../../../kubernetes/api/selection/labels.ts';
+import type { Resource } from '../../../kubernetes/client/resources.ts';
 import { type ClusterReader, find, type KubeObject, keyOf } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';
 import { sameKey } from '../proxies/recorded.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../../addons/istio/api/index.ts';
 import type { MtlsSetting } from '../../../addons/istio/api/security/config.ts';
 import { mtlsFor } from '../../../addons/istio/api/security/select.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { targetPorts } from '../../diagnose/network/policy-check.ts';
 import { withPort } from '../../diagnose/network/service-ports.ts';
 import { ruleCovers } from './destinations.ts';

@@ -3,8 +3,8 @@
 import { gateway, gatewayNamespace, systemNamespace } from '../../../addons/knative-serving/api/names.ts';
 import { knativeIngresses } from '../../../addons/knative-serving/api/resources.ts';
 import type { KnativeIngress } from '../../../addons/knative-serving/api/types.ts';
-import { addonSpecOf } from '../../../api/addon-state.ts';
-import type { Service } from '../../../api/generated/types.ts';
+import { addonSpecOf } from '../../../kubernetes/api/addon-state.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
 import { causeIn, withFindings } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { explainService } from '../../diagnose/network/service.ts';

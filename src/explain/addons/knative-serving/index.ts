@@ -11,7 +11,7 @@ import {
   serverlessServices,
 } from '../../../addons/knative-serving/api/resources.ts';
 import type { KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 import { proxyDiagnoses } from '../proxies/evidence.ts';

@@ -2,7 +2,7 @@
 
 import { gateway } from '../../../addons/knative-serving/api/names.ts';
 import { clusterDomainClaims } from '../../../addons/knative-serving/api/resources.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 import { describeOutage, type Outage, pipeToKubectl } from '../common.ts';

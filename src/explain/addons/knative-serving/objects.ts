@@ -3,7 +3,7 @@
 import { conditionOf, isFailed, isObserved } from '../../../addons/knative-serving/api/conditions.ts';
 import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
 import type { KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import type { Resource } from '../../../client/index.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
 import { type ClusterReader, find, type KubeObject } from '../../cluster-reader.ts';
 import { readyField } from '../../diagnose/network/observations.ts';
 import type { Explanation, ObjectKey } from '../../explanation.ts';

@@ -2,8 +2,8 @@
 // sidecar's own probe of the application, so the general diagnosis would blame the wrong container.
 
 import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { isStartingSlowly } from '../../../api/slow-start.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { startupMs } from '../../diagnose/network/listeners.ts';

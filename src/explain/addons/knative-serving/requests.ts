@@ -5,7 +5,7 @@ import { gateway, gatewayNamespace, labelKeys } from '../../../addons/knative-se
 import { revisions } from '../../../addons/knative-serving/api/resources.ts';
 import type { Revision } from '../../../addons/knative-serving/api/types.ts';
 import { adminPort } from '../../../addons/routing/proxy-container.ts';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { find, keyOf } from '../../cluster-reader.ts';
 import type { Subject } from '../../evidence/evidence.ts';

@@ -4,7 +4,7 @@ import { conditionOf, isFailed, isReady } from '../../../addons/knative-serving/
 import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
 import { revisions } from '../../../addons/knative-serving/api/resources.ts';
 import type { Revision } from '../../../addons/knative-serving/api/types.ts';
-import type { Deployment } from '../../../api/generated/types.ts';
+import type { Deployment } from '../../../kubernetes/api/generated/types.ts';
 import { causeIn, withFindings } from '../../causes/ranking.ts';
 import { type ClusterReader, type KubeObject, keyOf, ownedBy, podsOf } from '../../cluster-reader.ts';
 import { explainDeployment } from '../../diagnose/workloads/workload.ts';

@@ -4,8 +4,8 @@ import { type AutoscalerReport, autoscalerReportPath } from '../../../addons/kna
 import { systemNamespace } from '../../../addons/knative-serving/api/names.ts';
 import { configurations, knativeServices } from '../../../addons/knative-serving/api/resources.ts';
 import type { Configuration, Revision } from '../../../addons/knative-serving/api/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { type ClusterReader, find, podsOf } from '../../cluster-reader.ts';
 import { type Explanation, formatDuration } from '../../explanation.ts';
 import { field, locatedAt } from '../../observation.ts';

@@ -1,6 +1,6 @@
 // Finds prometheus.io/* annotations that have no effect.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { closestMatch } from '../../explanation.ts';

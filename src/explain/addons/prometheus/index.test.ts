@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { configFiles } from '../../../addons/prometheus/config.ts';
-import { addonStateKey } from '../../../api/addon-state.ts';
-import type { Pod } from '../../../api/generated/types.ts';
+import { addonStateKey } from '../../../kubernetes/api/addon-state.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { describeCause } from '../../causes/render.ts';
 import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
 import { diagnose, type Fixture, fakeCluster, object as fixture, pod } from '../../testing/fake-cluster.ts';

@@ -1,9 +1,9 @@
 // Reports what Prometheus rejected or ignores in its ConfigMap, and the objects that it fails to scrape.
 
 import { name, namespace, reloaderContainer } from '../../../addons/prometheus/names.ts';
-import type { ConfigMap, Pod } from '../../../api/generated/types.ts';
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { ConfigMap, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, find, type KubeObject } from '../../cluster-reader.ts';
 import { logTail } from '../../diagnose/pods/log-lines.ts';

@@ -1,8 +1,8 @@
 // Reports the targets that Prometheus lists as down, with the annotation that is likely to be wrong.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, type KubeObject, podsOf } from '../../cluster-reader.ts';
 import { code } from '../../explanation.ts';

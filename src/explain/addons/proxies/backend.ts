@@ -1,6 +1,6 @@
 // Finds the causes of a proxied request's failure that lie in its Service, its endpoint or the application.
 
-import type { Pod, ServiceBackendPort } from '../../../api/generated/types.ts';
+import type { Pod, ServiceBackendPort } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';

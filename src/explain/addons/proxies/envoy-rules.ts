@@ -1,7 +1,7 @@
 // Explains a failed request by the proxy's own decisions, its response flags and its details.
 
 import type { RequestRecord, ResponseFlag, RouteSource } from '../../../addons/routing/request-record.ts';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import type { Cause, Location } from '../../causes/cause.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';

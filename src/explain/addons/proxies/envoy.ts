@@ -1,8 +1,8 @@
 // Reads the records of the proxies that are built on the routing engine: gateways and sidecars.
 
 import type { RequestRecord } from '../../../addons/routing/request-record.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { apiPath } from '../../../api/paths.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../../kubernetes/api/paths.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';

@@ -1,8 +1,8 @@
 // Turns the requests that an add-on's proxies recorded into evidence about an object.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { dateBefore } from '../../../lib/async/date-steps.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { dateBefore } from '../../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { describeCause } from '../../causes/render.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';

@@ -2,7 +2,7 @@
 
 import type { RouteMatch } from '../../../addons/routing/model.ts';
 import type { Decision } from '../../../addons/routing/request-record.ts';
-import { splitKind } from '../../../api/qualified-kind.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
 import { defineCauses, type Location, type Words } from '../../causes/cause.ts';
 import { code, formatDuration, formatList, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 

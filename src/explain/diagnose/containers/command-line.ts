@@ -1,8 +1,8 @@
 // Mistakes in how a command is split into arguments. They apply to every argv: a container's command line, exec probes
 // and lifecycle hooks.
 
-import type { Container } from '../../../api/generated/types.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import type { Container } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type Observation, record } from '../../observation.ts';
 import { argvCauses, processCauses } from './process-causes.ts';

@@ -1,6 +1,6 @@
 // Compares the environment variables that a program reads with those that its container defines.
 
-import { editDistance } from '../../../lib/edit-distance.ts';
+import { editDistance } from '../../../base/lib/edit-distance.ts';
 import { type Cause, causedBy } from '../../causes/cause.ts';
 import { record } from '../../observation.ts';
 import { argvOf } from './command-line.ts';

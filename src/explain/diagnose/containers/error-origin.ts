@@ -1,6 +1,6 @@
 // Follows a name, value or address in an error to the environment variable behind it.
 
-import type { SourceLine } from '../../../cri/inspection.ts';
+import type { SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import { type Cause, causedBy } from '../../causes/cause.ts';
 import { isLoopback } from '../network/listeners.ts';
 import { environmentOf, unsetRead } from './environment.ts';

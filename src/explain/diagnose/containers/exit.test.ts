@@ -1,7 +1,7 @@
 // What reaches the headline of a crash, and what does not.
 
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { diagnosisOf, object, type PodOptions, pod, service } from '../../testing/fake-cluster.ts';
 
 const crash = (log: string, options: PodOptions = {}, exitCode = 1) =>

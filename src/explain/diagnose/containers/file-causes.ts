@@ -1,7 +1,7 @@
 // The causes for which a container lacks a file, or may not use one.
 
-import type { FileMode } from '../../../cri/inspection.ts';
-import { dirname } from '../../../files/path.ts';
+import { dirname } from '../../../base/files/path.ts';
+import type { FileMode } from '../../../kubernetes/cri/inspection.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, joinSentences } from '../../explanation.ts';
 import type { Mount } from './view.ts';

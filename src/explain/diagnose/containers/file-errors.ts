@@ -1,6 +1,6 @@
 // Rules that relate a file error in a container's log to the container's mounts and user.
 
-import { isWithin, trimSlashes } from '../../../files/path.ts';
+import { isWithin, trimSlashes } from '../../../base/files/path.ts';
 import { type Cause, causedBy } from '../../causes/cause.ts';
 import { record } from '../../observation.ts';
 import { fileCauses } from './file-causes.ts';

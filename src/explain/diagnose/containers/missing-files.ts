@@ -1,7 +1,7 @@
 // Looks for the file, module or program that an error calls missing among the files that the container has.
 
-import { systemDirectories } from '../../../cri/inspection.ts';
-import { absolute, basename, cleanPath, dirname, isWithin } from '../../../files/path.ts';
+import { absolute, basename, cleanPath, dirname, isWithin } from '../../../base/files/path.ts';
+import { systemDirectories } from '../../../kubernetes/cri/inspection.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { closestMatch } from '../../explanation.ts';
 import { record } from '../../observation.ts';

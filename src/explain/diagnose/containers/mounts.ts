@@ -1,6 +1,6 @@
 // Which mount has a path, and which files of the image the mounts hide.
 
-import { cleanPath, isWithin, trimSlashes } from '../../../files/path.ts';
+import { cleanPath, isWithin, trimSlashes } from '../../../base/files/path.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { record } from '../../observation.ts';
 import { fileCauses } from './file-causes.ts';

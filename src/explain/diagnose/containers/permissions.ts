@@ -1,8 +1,8 @@
 // For a path that an error calls denied: the owners and modes along it, and the users of the container's processes.
 
-import type { FileMode, ProcessUser } from '../../../cri/inspection.ts';
-import { cleanPath, isWithin, trimSlashes } from '../../../files/path.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { cleanPath, isWithin, trimSlashes } from '../../../base/files/path.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { FileMode, ProcessUser } from '../../../kubernetes/cri/inspection.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { namespaceFlag } from '../../explanation.ts';
 import { type Observation, record } from '../../observation.ts';

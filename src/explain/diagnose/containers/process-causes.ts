@@ -1,6 +1,6 @@
 // The causes in a container's command line, executable and main process.
 
-import type { Executable, SourceLine } from '../../../cri/inspection.ts';
+import type { Executable, SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code } from '../../explanation.ts';
 import { enableEmulation } from '../pods/image-causes.ts';

@@ -1,6 +1,6 @@
 // What is known about the program in a container: its notable source lines, and where they read variables.
 
-import { notableLines, type SourceLine } from '../../../cri/inspection.ts';
+import { notableLines, type SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import { type RecordObservation, record } from '../../observation.ts';
 import { argvOf } from './command-line.ts';
 import { mountOver } from './mounts.ts';

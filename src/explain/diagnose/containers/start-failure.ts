@@ -1,6 +1,6 @@
 // Rules for a container whose process could not be started. They compare the runtime's error with its settings and files.
 
-import type { Executable } from '../../../cri/inspection.ts';
+import type { Executable } from '../../../kubernetes/cri/inspection.ts';
 import { type Cause, causedBy } from '../../causes/cause.ts';
 import { record } from '../../observation.ts';
 import { commandLineOf } from './command-line.ts';

@@ -1,6 +1,6 @@
 // Reads the stack traces of Python and Node.js.
 
-import type { SourceLine } from '../../../cri/inspection.ts';
+import type { SourceLine } from '../../../kubernetes/cri/inspection.ts';
 
 /** Such as "KeyError: ", "Error [ERR_CODE]: ", "jinja2.exceptions.TemplateNotFound: " or a bare "AssertionError". */
 const exceptionLine = /^(?:[\w.]*(?:Error|Exception)(?: \[\w+\])?|(?:\w+\.)+[A-Z]\w+): |^[A-Z]\w+Error$/;

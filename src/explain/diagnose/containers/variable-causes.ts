@@ -1,6 +1,6 @@
 // The causes in a container's environment variables. No detail holds a value that may be secret.
 
-import type { SourceLine } from '../../../cri/inspection.ts';
+import type { SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, type Fix, formatList, joinSentences } from '../../explanation.ts';
 import { placeOf } from './traceback.ts';

@@ -1,7 +1,7 @@
 // A container as the checks see it, whether it runs in a pod or outside Kubernetes.
 
-import type { Container } from '../../../api/generated/types.ts';
-import type { ContainerInspection, ImageFiles, PathAccess, SourceLine } from '../../../cri/inspection.ts';
+import type { Container } from '../../../kubernetes/api/generated/types.ts';
+import type { ContainerInspection, ImageFiles, PathAccess, SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ObjectKey } from '../../explanation.ts';
 import type { FieldObservation, LogLine, LogObservation } from '../../observation.ts';

@@ -1,6 +1,6 @@
 // Detects a Helm hook that needs an object which Helm creates only after the hook has finished.
 
-import type { Job, Pod } from '../../../api/generated/types.ts';
+import type { Job, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { type Cause, defineCauses } from '../../causes/cause.ts';
 import { type ClusterReader, find, type KubeObject, ownersOf } from '../../cluster-reader.ts';
 import { code, type ObjectKey } from '../../explanation.ts';

@@ -1,9 +1,9 @@
 // Reads the Helm release that an object comes from, out of the Secrets in which Helm stores its revisions.
 
-import type { Secret } from '../../../api/generated/types.ts';
-import { bytesOfBase64 } from '../../../lib/encoding/base64.ts';
-import { gunzip } from '../../../lib/encoding/bytes.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { bytesOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { gunzip } from '../../../base/lib/encoding/bytes.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { Secret } from '../../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, type KubeObject, ownersOf } from '../../cluster-reader.ts';
 import { namespaceFlag } from '../../explanation.ts';
 

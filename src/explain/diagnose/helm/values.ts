@@ -1,7 +1,7 @@
 // Compares a Helm release's values with what its templates read and render.
 
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { type Cause, defineCauses } from '../../causes/cause.ts';
 import type { ClusterReader, KubeObject } from '../../cluster-reader.ts';
 import { closestMatch, code } from '../../explanation.ts';

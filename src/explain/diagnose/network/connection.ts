@@ -1,8 +1,8 @@
 // Diagnoses a failed connection from a pod, for the hint that the terminal prints below the error.
 // Invariant: there is no hint if the destination is uncertain.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { parseIp } from '../../../api/util/ip.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { parseIp } from '../../../kubernetes/api/util/ip.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { ranked } from '../../causes/ranking.ts';
 import { describeCause, possibleCause } from '../../causes/render.ts';

@@ -1,9 +1,9 @@
 // Finds what blocks a connection from a pod to an IP address and port.
 
-import type { Node, Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { isStartingSlowly } from '../../../api/slow-start.ts';
-import { parseIp } from '../../../api/util/ip.ts';
+import type { Node, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
+import { parseIp } from '../../../kubernetes/api/util/ip.ts';
 import { explainAddons } from '../../addons/registry.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { ranked } from '../../causes/ranking.ts';

@@ -1,6 +1,6 @@
 // Why a pod could not resolve one name.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { ranked } from '../../causes/ranking.ts';
 import { type ClusterReader, find, hasNoEgress, keyOf } from '../../cluster-reader.ts';

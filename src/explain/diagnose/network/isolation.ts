@@ -1,9 +1,9 @@
 // Finds pairs of pods that NetworkPolicies isolate from each other. A pair is isolated only if no port is allowed
 // between them.
 
-import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '../../../api/generated/types.ts';
-import { matches } from '../../../api/selection/requirement.ts';
-import { containsCidr } from '../../../api/util/ip.ts';
+import type { Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
+import { containsCidr } from '../../../kubernetes/api/util/ip.ts';
 import { selects } from './policy-selector.ts';
 
 /** Keys of two pods; the first cannot call the second. */

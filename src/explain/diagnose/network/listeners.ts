@@ -1,9 +1,9 @@
 // Compares a port that something connects to with the sockets that a pod really listens on.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { isStartingSlowly } from '../../../api/slow-start.ts';
-import type { SocketAddress } from '../../../cri/inspection.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
+import type { SocketAddress } from '../../../kubernetes/cri/inspection.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { listening } from '../../observation.ts';

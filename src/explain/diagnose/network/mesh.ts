@@ -1,7 +1,7 @@
 // What the general diagnoses must know about service mesh proxies. The mesh's rules load only if a pod has a proxy.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { loadModule } from '../../../env/load-module.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { explainAddons } from '../../addons/registry.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { selectedPods } from './service-selector.ts';

@@ -1,7 +1,7 @@
 // Finds the pods that a policy was probably meant for, if it selects none.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../../cluster-reader.ts';

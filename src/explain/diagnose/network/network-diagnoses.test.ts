@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ingress, Pod } from '../../../api/generated/types.ts';
+import type { Ingress, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { isSameCause } from '../../causes/ranking.ts';
 import { describeCause } from '../../causes/render.ts';
 import {

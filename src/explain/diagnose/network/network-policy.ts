@@ -1,8 +1,13 @@
 // Describes which pods a NetworkPolicy selects and which traffic it allows.
 
-import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Pod } from '../../../api/generated/types.ts';
-import { matches } from '../../../api/selection/requirement.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type {
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+  Pod,
+} from '../../../kubernetes/api/generated/types.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { code, type Explanation, formatList } from '../../explanation.ts';

@@ -1,8 +1,8 @@
 // The observations and parts of causes that the checks of Services, policies and routes have in common.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';

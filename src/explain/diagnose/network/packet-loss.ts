@@ -1,6 +1,6 @@
 // Asks the network add-on what drops packets between the nodes of pods.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { addonDiagnoses } from '../../addons/registry.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Node } from '../../../api/generated/types.ts';
-import type { NodeOs } from '../../../cri/node-os.ts';
-import type { KubeletOptions } from '../../../kubelet/config.ts';
-import { NodeNetwork } from '../../../kubelet/node/node-network.ts';
+import type { Node } from '../../../kubernetes/api/generated/types.ts';
+import type { NodeOs } from '../../../kubernetes/cri/node-os.ts';
+import type { KubeletOptions } from '../../../kubernetes/kubelet/config.ts';
+import { NodeNetwork } from '../../../kubernetes/kubelet/node/node-network.ts';
 import { lacksPodNetwork } from './pod-network.ts';
 
 test.each([false, true])(

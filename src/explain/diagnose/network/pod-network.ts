@@ -1,10 +1,10 @@
 // Explains a node that is NotReady for lack of a CNI configuration, and the pods that wait for it.
 
 import { addons } from '../../../addons/registry.ts';
-import { addonSpecOf, addonStatusOf } from '../../../api/addon-state.ts';
-import type { Node, Pod } from '../../../api/generated/types.ts';
-import { podCidrPending } from '../../../api/node-messages.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { addonSpecOf, addonStatusOf } from '../../../kubernetes/api/addon-state.ts';
+import type { Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { podCidrPending } from '../../../kubernetes/api/node-messages.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';

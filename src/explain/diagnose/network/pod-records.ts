@@ -1,7 +1,7 @@
 // Why a pod has no DNS record of its own under a Service.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { field, locatedAt } from '../../observation.ts';

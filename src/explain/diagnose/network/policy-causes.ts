@@ -1,8 +1,8 @@
 // The causes that are in a NetworkPolicy, and the words for its rules.
 
-import type { LabelSelector, NetworkPolicyPeer, NetworkPolicyPort } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
-import { matches } from '../../../api/selection/requirement.ts';
+import type { LabelSelector, NetworkPolicyPeer, NetworkPolicyPort } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, type ObjectKey } from '../../explanation.ts';
 import { argsAt, showLabels } from './observations.ts';

@@ -7,7 +7,7 @@ import type {
   NetworkPolicyPort,
   Pod,
   Service,
-} from '../../../api/generated/types.ts';
+} from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { argsOf, type ClusterReader } from '../../cluster-reader.ts';

@@ -1,7 +1,7 @@
 // The causes for which a connection finds no server at its address and port.
 
-import type { SocketAddress } from '../../../cri/inspection.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { SocketAddress } from '../../../kubernetes/cri/inspection.ts';
 import { defineCauses, type Words } from '../../causes/cause.ts';
 import { code, formatDuration, formatList, joinSentences, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 import { dockerContainerKind } from '../../observation.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Json } from '../../../env/env.ts';
+import type { Json } from '../../../base/env/env.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { createClusterReader } from '../../create-reader.ts';
 import { explainReachability } from './reachability.ts';

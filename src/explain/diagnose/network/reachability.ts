@@ -1,6 +1,6 @@
 // Checks whether a pod can reach a destination: the Service, the NetworkPolicies on both sides, the mesh and DNS.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { conclude, possibleCause } from '../../causes/render.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';

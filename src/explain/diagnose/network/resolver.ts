@@ -1,7 +1,7 @@
 // What keeps a pod from resolving any name of the cluster: its resolver configuration, or the path to cluster DNS.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { ranked } from '../../causes/ranking.ts';
 import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';

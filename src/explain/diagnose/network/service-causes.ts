@@ -1,8 +1,8 @@
 // The causes that are in a Service. Unless their words name it, they call it "it".
 
-import type { ServicePort } from '../../../api/generated/types.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { ServicePort } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, joinSentences, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 import { netstatCommand } from '../../observation-text.ts';

@@ -1,9 +1,9 @@
 // Checks a Service from its selector to its pods' ports. It does not diagnose those pods, so a pod's own diagnosis can
 // use it.
 
-import type { EndpointSlice, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { EndpointSlice, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { ranked, stuckOn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';

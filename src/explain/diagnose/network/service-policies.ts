@@ -1,6 +1,6 @@
 // What the NetworkPolicies on a Service's pods admit, whether or not a client has tried to connect.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { rulesOf } from './network-policy.ts';

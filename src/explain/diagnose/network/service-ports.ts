@@ -1,7 +1,7 @@
 // Whether the pods behind a Service listen on its target ports: observed where the node allows it, otherwise inferred
 // from containerPort.
 
-import type { Pod, Service, ServicePort } from '../../../api/generated/types.ts';
+import type { Pod, Service, ServicePort } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { stuckOn } from '../../causes/ranking.ts';

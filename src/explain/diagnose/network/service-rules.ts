@@ -1,10 +1,10 @@
 // The rules for a Service's name, selector and endpoints.
 
-import type { EndpointSlice, Endpoints, Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { isIp } from '../../../api/names.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { EndpointSlice, Endpoints, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { isIp } from '../../../kubernetes/api/names.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { find, keyOf } from '../../cluster-reader.ts';
 import { namespaceFlag } from '../../explanation.ts';

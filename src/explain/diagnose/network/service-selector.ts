@@ -1,7 +1,7 @@
 // Which pods a Service selects, and which it was probably meant to select when there are none.
 
-import type { Deployment, Pod, Service } from '../../../api/generated/types.ts';
-import { formatLabels, selectorFromSet, selectorMatches } from '../../../api/selection/labels.ts';
+import type { Deployment, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { formatLabels, selectorFromSet, selectorMatches } from '../../../kubernetes/api/selection/labels.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { diagnose, type Fixture, object, type PodOptions, pod, service, tcp } from '../../testing/fake-cluster.ts';
 
 const ownedBy = (kind: string, name: string) => ({

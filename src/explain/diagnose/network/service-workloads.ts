@@ -1,7 +1,7 @@
 // Relates a Service's pods to the workloads that created them, to tell a canary or a rollout from a selector that is
 // too broad.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, ownersOf } from '../../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../../explanation.ts';

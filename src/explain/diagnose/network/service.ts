@@ -1,6 +1,6 @@
 // Diagnoses a Service and the pods behind it.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn, stuckOn, withFindings } from '../../causes/ranking.ts';
 import { describeCause } from '../../causes/render.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { BufferedPython, SocketAddress } from '../../../cri/inspection.ts';
+import type { BufferedPython, SocketAddress } from '../../../kubernetes/cri/inspection.ts';
 import { diagnose, pod, tcp } from '../../testing/fake-cluster.ts';
 
 test.each<[string, BufferedPython, SocketAddress[], string]>([

@@ -1,8 +1,8 @@
 // Explains why a Python program's output is missing from its log. `kubectl logs` prints the same as a hint.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { describeBuffering, unbufferAdvice } from '../../../cri/buffered-python.ts';
-import type { BufferedPython } from '../../../cri/inspection.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { describeBuffering, unbufferAdvice } from '../../../kubernetes/cri/buffered-python.ts';
+import type { BufferedPython } from '../../../kubernetes/cri/inspection.ts';
 import { type Cause, defineCauses } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { logged } from '../../observation.ts';

@@ -1,7 +1,7 @@
 // Remembers the files that `docker build` copied into an image, so that a diagnosis can tell that they were edited.
 // The record lasts until the page is reloaded.
 
-import { digestOf } from '../../../image-store/bundled-registry.ts';
+import { digestOf } from '../../../nodes/image-store/bundled-registry.ts';
 
 export interface Build {
   imageId: string;

@@ -1,7 +1,7 @@
 // Errors are followed to the variable, file, object or process behind them.
 
 import { describe, expect, test } from 'vitest';
-import { notableLines } from '../../../cri/inspection.ts';
+import { notableLines } from '../../../kubernetes/cri/inspection.ts';
 import { diagnose, type Fixture, object, type PodOptions, pod, service } from '../../testing/fake-cluster.ts';
 
 type Options = PodOptions & { argv?: string[]; image?: Record<string, string>; ignoresStop?: string[] };

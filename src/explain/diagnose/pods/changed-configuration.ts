@@ -1,6 +1,6 @@
-import type { Container, Pod } from '../../../api/generated/types.ts';
-import { fileAccess, type SourceLine } from '../../../cri/inspection.ts';
-import { basename } from '../../../files/path.ts';
+import { basename } from '../../../base/files/path.ts';
+import type { Container, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { fileAccess, type SourceLine } from '../../../kubernetes/cri/inspection.ts';
 import { explainAddons } from '../../addons/registry.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { restartAdvice } from '../../causes/restart.ts';

@@ -1,8 +1,8 @@
 // Compares the image that a container runs with those that have been built or loaded since.
 
-import type { Container, Pod, ReplicaSet } from '../../../api/generated/types.ts';
-import { localhostPortOf } from '../../../api/localhost-service.ts';
-import { dockerHubPrefix } from '../../../cri/image-reference.ts';
+import type { Container, Pod, ReplicaSet } from '../../../kubernetes/api/generated/types.ts';
+import { localhostPortOf } from '../../../kubernetes/api/localhost-service.ts';
+import { dockerHubPrefix } from '../../../kubernetes/cri/image-reference.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, inspectContainer, keyOf } from '../../cluster-reader.ts';
 import { type ChangeObservation, locatedAt, record } from '../../observation.ts';

@@ -1,10 +1,10 @@
 // A container's status describes its last attempt. These checks find what has changed since, so that a fix that is
 // already in place is not advised again.
 
-import { emulationName } from '../../../api/emulation.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { localhostPortOf } from '../../../api/localhost-service.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { emulationName } from '../../../kubernetes/api/emulation.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { localhostPortOf } from '../../../kubernetes/api/localhost-service.ts';
 import { withoutAdvice } from '../../causes/cause.ts';
 import { extendCause } from '../../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, keyOf, timeOfEvent } from '../../cluster-reader.ts';

@@ -1,7 +1,7 @@
 // Turns a change to a pod's container into an edit of the workload that it comes from.
 
-import type { Container, Pod } from '../../../api/generated/types.ts';
-import type { Json } from '../../../env/env.ts';
+import type { Json } from '../../../base/env/env.ts';
+import type { Container, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { type Edit, patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { specSourceOf } from '../workloads/pod-replacement.ts';

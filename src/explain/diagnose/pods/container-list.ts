@@ -1,6 +1,6 @@
 // Lists a pod's containers, and combines their diagnoses into the pod's.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn, isSameCause, ranked } from '../../causes/ranking.ts';
 import type { Explanation } from '../../explanation.ts';

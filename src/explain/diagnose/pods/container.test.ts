@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ContainerStatus, Pod } from '../../../api/generated/types.ts';
+import type { ContainerStatus, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { conclude } from '../../causes/render.ts';
 import { createClusterReader } from '../../create-reader.ts';
 import { explainContainer } from './container.ts';

@@ -1,8 +1,13 @@
 // Diagnoses a container that does not start or keeps restarting.
 
-import type { Container, ContainerStateTerminated, ContainerStatus, Pod } from '../../../api/generated/types.ts';
-import { hostAccessFlag } from '../../../cri/docker/settings.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import type {
+  Container,
+  ContainerStateTerminated,
+  ContainerStatus,
+  Pod,
+} from '../../../kubernetes/api/generated/types.ts';
+import { hostAccessFlag } from '../../../nodes/docker/settings.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { type Explanation, formatDuration, sentence } from '../../explanation.ts';

@@ -1,8 +1,8 @@
 // Diagnoses a container that the kubelet has not created yet, for lack of its configuration, volumes or image.
 
-import type { CoreV1Event, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
-import { waitingForApproval } from '../../../api/node-messages.ts';
-import { parsePullProgress } from '../../../api/pull-progress.ts';
+import type { CoreV1Event, PersistentVolumeClaim, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { waitingForApproval } from '../../../kubernetes/api/node-messages.ts';
+import { parsePullProgress } from '../../../kubernetes/api/pull-progress.ts';
 import type { CauseFields } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, find, type KubeObject, keyOf } from '../../cluster-reader.ts';

@@ -1,6 +1,6 @@
 // The causes for which a program did not respond in time.
 
-import { emulationSlowdown } from '../../../api/emulation.ts';
+import { emulationSlowdown } from '../../../kubernetes/api/emulation.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { formatDuration, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 

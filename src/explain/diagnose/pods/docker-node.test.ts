@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { refusal } from '../../../cri/docker/runtime/host-access.ts';
+import { refusal } from '../../../nodes/docker/runtime/host-access.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { explainRequest } from '../../request/explain-request.ts';
 import type { Exchange } from '../../request/model.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { amd64Only, emulationOff, emulatorUnavailable } from '../../../api/emulation.ts';
+import { amd64Only, emulationOff, emulatorUnavailable } from '../../../kubernetes/api/emulation.ts';
 import { diagnose, pod } from '../../testing/fake-cluster.ts';
 
 const waiting = (reason: string, message: string) =>

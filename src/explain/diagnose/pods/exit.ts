@@ -1,6 +1,6 @@
 // Diagnoses the end of a pod's container.
 
-import type { ContainerStateTerminated } from '../../../api/generated/types.ts';
+import type { ContainerStateTerminated } from '../../../kubernetes/api/generated/types.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { type EndReport, explainEnd } from '../containers/exit.ts';

@@ -1,9 +1,9 @@
 // The causes for which a container does not get its image.
 
-import { dockerNodes } from '../../../api/docker-nodes.ts';
-import { emulationName } from '../../../api/emulation.ts';
-import { browserOffline } from '../../../api/node-messages.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import { dockerNodes } from '../../../kubernetes/api/docker-nodes.ts';
+import { emulationName } from '../../../kubernetes/api/emulation.ts';
+import { browserOffline } from '../../../kubernetes/api/node-messages.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, type Fix, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 import { type SimilarObjects, withSimilar } from '../../similar-objects.ts';

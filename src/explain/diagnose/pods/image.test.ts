@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { Node, Pod } from '../../../api/generated/types.ts';
-import { browserOffline, formatImageAdvice } from '../../../api/node-messages.ts';
-import { blockedByReader } from '../../../lib/http/restricted-egress.ts';
+import { blockedByReader } from '../../../base/lib/http/restricted-egress.ts';
+import type { Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { browserOffline, formatImageAdvice } from '../../../kubernetes/api/node-messages.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { createClusterReader } from '../../create-reader.ts';
 import { diagnosisOf, fakeCluster, pod as fakePod } from '../../testing/fake-cluster.ts';

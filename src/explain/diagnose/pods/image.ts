@@ -1,13 +1,13 @@
 // Diagnoses a container that does not get its image.
 
-import { dockerNodes, isDockerNode } from '../../../api/docker-nodes.ts';
-import { emulationOff, emulatorUnavailable } from '../../../api/emulation.ts';
-import type { Node, Service } from '../../../api/generated/types.ts';
-import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
-import { parseImageAdvice } from '../../../api/node-messages.ts';
-import { dockerHubPrefix } from '../../../cri/image-reference.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { editDistance } from '../../../lib/edit-distance.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { editDistance } from '../../../base/lib/edit-distance.ts';
+import { dockerNodes, isDockerNode } from '../../../kubernetes/api/docker-nodes.ts';
+import { emulationOff, emulatorUnavailable } from '../../../kubernetes/api/emulation.ts';
+import type { Node, Service } from '../../../kubernetes/api/generated/types.ts';
+import { localhostLabel, localhostPortOf } from '../../../kubernetes/api/localhost-service.ts';
+import { parseImageAdvice } from '../../../kubernetes/api/node-messages.ts';
+import { dockerHubPrefix } from '../../../kubernetes/cri/image-reference.ts';
 import { type Cause, causedBy } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';

@@ -1,7 +1,7 @@
 // Detects that the kubelet killed a container because a probe or hook failed. The exit code does not show this: a
 // process may exit with 0 on SIGTERM.
 
-import type { ContainerStateTerminated } from '../../../api/generated/types.ts';
+import type { ContainerStateTerminated } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, eventsAbout, timeOfEvent } from '../../cluster-reader.ts';
 import { eventObservation, locatedAt, type Observation } from '../../observation.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { localhostLabel } from '../../../api/localhost-service.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { localhostLabel } from '../../../kubernetes/api/localhost-service.ts';
 import { conclude } from '../../causes/render.ts';
 import type { KubeObject } from '../../cluster-reader.ts';
 import { createClusterReader } from '../../create-reader.ts';

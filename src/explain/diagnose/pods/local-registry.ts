@@ -1,11 +1,11 @@
 // Diagnoses failed pulls from a registry on the nodes' localhost.
 
-import type { Secret, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { localhostPortOf, serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import { parseImageAdvice } from '../../../api/node-messages.ts';
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { Secret, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { localhostPortOf, serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import { parseImageAdvice } from '../../../kubernetes/api/node-messages.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find, keyOf } from '../../cluster-reader.ts';

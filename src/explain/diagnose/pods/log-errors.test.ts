@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { describeCause } from '../../causes/render.ts';
 import { createClusterReader } from '../../create-reader.ts';
 import { errorsInLog } from '../containers/log-errors.ts';

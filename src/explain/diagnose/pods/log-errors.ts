@@ -1,7 +1,7 @@
 // The rules for a logged error that only a pod has: RBAC, Services, the pod's other containers, its storage and timing.
 
-import type { Container, Pod } from '../../../api/generated/types.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import type { Container, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { type Cause, defineCauses, withoutAdvice } from '../../causes/cause.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { code, formatList } from '../../explanation.ts';

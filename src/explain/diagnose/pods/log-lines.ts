@@ -1,6 +1,6 @@
 // Reads a container's log with its timestamps.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import type { LogLine } from '../../observation.ts';
 

@@ -1,6 +1,6 @@
 // The causes for which a pod fails, does not start or does not go away, and valid but mistaken fields.
 
-import { hostAccessFlag } from '../../../cri/docker/settings.ts';
+import { hostAccessFlag } from '../../../nodes/docker/settings.ts';
 import { type CauseFields, defineCauses } from '../../causes/cause.ts';
 import { code, formatList, joinSentences, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 import { type SimilarObjects, withSimilar } from '../../similar-objects.ts';

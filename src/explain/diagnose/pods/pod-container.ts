@@ -1,9 +1,9 @@
 // The ContainerView of a pod's container.
 
-import type { ConfigMap, Container, Pod, VolumeMount } from '../../../api/generated/types.ts';
-import { notableLines } from '../../../cri/inspection.ts';
-import { joinPath } from '../../../files/path.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { joinPath } from '../../../base/files/path.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { ConfigMap, Container, Pod, VolumeMount } from '../../../kubernetes/api/generated/types.ts';
+import { notableLines } from '../../../kubernetes/cri/inspection.ts';
 import { argsOf, type ClusterReader, find, inspectContainer, keyOf } from '../../cluster-reader.ts';
 import { code } from '../../explanation.ts';
 import { type FieldObservation, field } from '../../observation.ts';

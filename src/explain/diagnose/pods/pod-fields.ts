@@ -1,6 +1,6 @@
 // Fields of a pod's spec and status, as evidence.
 
-import type { Container, Pod } from '../../../api/generated/types.ts';
+import type { Container, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { code } from '../../explanation.ts';
 import { field, locatedAt, type Observation } from '../../observation.ts';
 

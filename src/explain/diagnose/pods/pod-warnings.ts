@@ -1,6 +1,6 @@
 // Valid but mistaken fields of a pod, which its status does not show.
 
-import type { Container, Pod } from '../../../api/generated/types.ts';
+import type { Container, Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, eventsAbout, keyOf } from '../../cluster-reader.ts';
 import { eventObservation, field, locatedAt } from '../../observation.ts';

@@ -1,9 +1,9 @@
 // Diagnoses a pod. Lifecycle stages are checked from last to first, and the first match is reported.
 
-import type { Node, Pod, Taint } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { secondsOnNode, untilEviction } from '../../../controllers/tainteviction/toleration.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import type { Node, Pod, Taint } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { secondsOnNode, untilEviction } from '../../../kubernetes/controllers/tainteviction/toleration.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { type Explanation, formatDuration } from '../../explanation.ts';

@@ -1,6 +1,6 @@
 // The causes for which a probe or a postStart hook fails.
 
-import { dockerNodes } from '../../../api/docker-nodes.ts';
+import { dockerNodes } from '../../../kubernetes/api/docker-nodes.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, joinSentences, sentence } from '../../explanation.ts';
 import { type ClosedPortDetails, describeInstead } from '../network/port-causes.ts';

@@ -1,6 +1,6 @@
 // Compares the kubelet's report of a failed probe with the probe's spec and the pod's sockets.
 
-import type { Container, Pod, Probe } from '../../../api/generated/types.ts';
+import type { Container, Pod, Probe } from '../../../kubernetes/api/generated/types.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { type FieldObservation, locatedAt, type Observation } from '../../observation.ts';
 import type { Rule } from '../../rules/rule.ts';

@@ -1,7 +1,7 @@
 // A failing probe is a symptom. This gathers its evidence and its candidate causes: the probe's own spec, the pod's
 // sockets, and the errors of the program.
 
-import type { Container, CoreV1Event, Pod } from '../../../api/generated/types.ts';
+import type { Container, CoreV1Event, Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, timeOfEvent } from '../../cluster-reader.ts';

@@ -1,6 +1,6 @@
 // Finds a container whose main process does not receive the stop signal.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { keyOf } from '../../cluster-reader.ts';

@@ -1,9 +1,15 @@
 // Interprets a failed pull: its error, and when the kubelet tries again.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { exceedsSizeLimit, failedOffline, lacksEgress, notJson, parseImageAdvice } from '../../../api/node-messages.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
-import { blockedByReader } from '../../../lib/http/restricted-egress.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { blockedByReader } from '../../../base/lib/http/restricted-egress.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import {
+  exceedsSizeLimit,
+  failedOffline,
+  lacksEgress,
+  notJson,
+  parseImageAdvice,
+} from '../../../kubernetes/api/node-messages.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 
 /** In the order in which they are tried. */

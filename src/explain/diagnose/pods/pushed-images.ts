@@ -1,8 +1,8 @@
 // Compares an image that cannot be pulled with those in the registries on the nodes' localhost.
 
-import type { Node, Service } from '../../../api/generated/types.ts';
-import { localhostLabel, localhostPortOf } from '../../../api/localhost-service.ts';
-import { parseImageReference } from '../../../cri/image-reference.ts';
+import type { Node, Service } from '../../../kubernetes/api/generated/types.ts';
+import { localhostLabel, localhostPortOf } from '../../../kubernetes/api/localhost-service.ts';
+import { parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { closestMatch } from '../../explanation.ts';
 

@@ -1,10 +1,10 @@
 // Diagnoses a pod whose containers run: what keeps it from being ready, and until when.
 
-import { emulatedContainers } from '../../../api/emulation.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import { emulatedContainers } from '../../../kubernetes/api/emulation.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';
 import { code, type Explanation, formatDuration, formatList, joinSentences } from '../../explanation.ts';

@@ -1,8 +1,8 @@
 // Corrects a pod template's references to a ConfigMap, a Secret, a PersistentVolumeClaim or a key.
 
-import type { Container, EnvVar, Pod, PodSpec, Volume } from '../../../api/generated/types.ts';
-import type { Json } from '../../../env/env.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import type { Json } from '../../../base/env/env.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import type { Container, EnvVar, Pod, PodSpec, Volume } from '../../../kubernetes/api/generated/types.ts';
 import { type Edit, patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import type { ObjectKey } from '../../explanation.ts';

@@ -1,7 +1,7 @@
 // Finds what ended an earlier instance of a container.
 
-import type { ContainerStateTerminated, Pod } from '../../../api/generated/types.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import type { ContainerStateTerminated, Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import type { ClusterReader } from '../../cluster-reader.ts';

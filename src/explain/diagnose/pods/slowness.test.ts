@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { slowStart } from '../../../api/testing/slow-start.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { slowStart } from '../../../kubernetes/api/testing/slow-start.ts';
 import { conclude } from '../../causes/render.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { createClusterReader } from '../../create-reader.ts';

@@ -1,10 +1,10 @@
 // Emulation and a busy computer as causes: slow starts, and timeouts that Drydock cannot extend
 // (docs/learning/time.md).
 
-import { slowStartDelay } from '../../../api/emulation.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import type { CpuInterval } from '../../../cri/inspection.ts';
-import { elapsedSince, type Instant } from '../../../lib/async/date-steps.ts';
+import { elapsedSince, type Instant } from '../../../base/lib/async/date-steps.ts';
+import { slowStartDelay } from '../../../kubernetes/api/emulation.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import type { CpuInterval } from '../../../kubernetes/cri/inspection.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { argsOf, type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { formatDuration } from '../../explanation.ts';

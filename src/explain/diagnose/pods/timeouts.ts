@@ -1,6 +1,6 @@
 // Explains a timeout by what the server did while it ran: computing, starting, or waiting for something else.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { peersOf, recentDialFault } from '../network/dial.ts';

@@ -1,8 +1,8 @@
 // The environment variables of a pod's container, with their origins.
 
-import type { ConfigMap, Container, Pod, Service } from '../../../api/generated/types.ts';
-import { textOfBase64 } from '../../../lib/encoding/base64.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { textOfBase64 } from '../../../base/lib/encoding/base64.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { ConfigMap, Container, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, find, inspectContainer } from '../../cluster-reader.ts';
 import { code } from '../../explanation.ts';
 import { field, locatedAt } from '../../observation.ts';

@@ -7,8 +7,8 @@ import type {
   Pod,
   ResourceSlice,
   ResourceV1ResourceClaim,
-} from '../../../api/generated/types.ts';
-import { usedClaim } from '../../../client/component-helpers/resource-claims.ts';
+} from '../../../kubernetes/api/generated/types.ts';
+import { usedClaim } from '../../../kubernetes/client/component-helpers/resource-claims.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import type { Explanation, ObjectKey } from '../../explanation.ts';

@@ -1,10 +1,10 @@
 // Diagnoses an unscheduled pod. The scheduler's message only counts nodes per reason, so the nodes are checked again to
 // report names and quantities.
 
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
-import { isPodTerminal } from '../../../api/helpers/phase.ts';
-import { semanticEqual } from '../../../client/equality.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isPodTerminal } from '../../../kubernetes/api/helpers/phase.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { causeIn, stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';

@@ -1,8 +1,8 @@
 // The reasons for which nodes refuse a pod. The words of each are those for a refusal by every node.
 
-import type { NodeSelectorTerm } from '../../../api/generated/types.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { NodeSelectorTerm } from '../../../kubernetes/api/generated/types.ts';
 import { type Cause, defineCauses, type Words, wordsOf } from '../../causes/cause.ts';
 import { code, formatList } from '../../explanation.ts';
 import { locationClauses } from '../storage/data-causes.ts';

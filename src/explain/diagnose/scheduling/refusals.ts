@@ -1,9 +1,17 @@
 // Finds the reasons for which nodes cannot run a pod, as the scheduler's filter plugins do.
 
-import type { Node, PersistentVolume, Pod } from '../../../api/generated/types.ts';
-import { nodeSelectorMatches, requiredNodeAffinityMatches } from '../../../client/component-helpers/node-affinity.ts';
-import { findUntoleratedTaint } from '../../../client/component-helpers/taints.ts';
-import { addResources, parseResources, podRequests, type Resources } from '../../../scheduler/cache/resources.ts';
+import type { Node, PersistentVolume, Pod } from '../../../kubernetes/api/generated/types.ts';
+import {
+  nodeSelectorMatches,
+  requiredNodeAffinityMatches,
+} from '../../../kubernetes/client/component-helpers/node-affinity.ts';
+import { findUntoleratedTaint } from '../../../kubernetes/client/component-helpers/taints.ts';
+import {
+  addResources,
+  parseResources,
+  podRequests,
+  type Resources,
+} from '../../../kubernetes/scheduler/cache/resources.ts';
 import { field, locatedAt, record } from '../../observation.ts';
 import type { Rule } from '../../rules/rule.ts';
 import { containerField, schedulerMessage } from '../pods/pod-fields.ts';

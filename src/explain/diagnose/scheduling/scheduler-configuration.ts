@@ -1,7 +1,7 @@
 // Checks whether the scheduler configuration explains why no scheduler has processed a pod.
 
-import type { ConfigMap, Pod } from '../../../api/generated/types.ts';
-import { podRequests } from '../../../scheduler/cache/resources.ts';
+import type { ConfigMap, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { podRequests } from '../../../kubernetes/scheduler/cache/resources.ts';
 import { type ClusterReader, eventsAbout, find, keyOf } from '../../cluster-reader.ts';
 import { eventObservation, field, locatedAt } from '../../observation.ts';
 import type { Rule } from '../../rules/rule.ts';

@@ -1,6 +1,6 @@
 // The causes for which a pod has no node, other than a single refusal (refusal-causes.ts).
 
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { describeCause } from '../../causes/render.ts';
 import { code, formatList, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';

@@ -1,4 +1,4 @@
-import type { NodeSelectorTerm } from '../../../api/generated/types.ts';
+import type { NodeSelectorTerm } from '../../../kubernetes/api/generated/types.ts';
 
 /** "disk In ssd and zone In a, or gpu Exists" */
 export function describeSelectorTerms(terms: readonly NodeSelectorTerm[]): string {

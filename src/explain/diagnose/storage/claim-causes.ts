@@ -1,6 +1,6 @@
 // Why a PersistentVolumeClaim has no volume, or a volume cannot be mounted.
 
-import { fileDriver } from '../../../client/component-helpers/disk-driver.ts';
+import { fileDriver } from '../../../kubernetes/client/component-helpers/disk-driver.ts';
 import { type CauseFields, defineCauses } from '../../causes/cause.ts';
 import { code, formatList, namespaceFlag, nearName, type ObjectKey } from '../../explanation.ts';
 import { type SimilarObjects, withSimilar } from '../../similar-objects.ts';

@@ -1,7 +1,13 @@
 // Explains a failure by the other pod that uses the same storage, and by how the two are related.
 
-import type { Container, CoreV1Event, Deployment, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import type {
+  Container,
+  CoreV1Event,
+  Deployment,
+  PersistentVolumeClaim,
+  Pod,
+} from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { stuckOn } from '../../causes/ranking.ts';

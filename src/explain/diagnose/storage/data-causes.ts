@@ -1,7 +1,7 @@
 // Data that is not where a pod expects it: out of a node's reach, outside its volumes, or in use by another pod.
 
-import type { NodeSelectorTerm } from '../../../api/generated/types.ts';
-import { storageLabel, unassignedLocation } from '../../../client/component-helpers/storage-location.ts';
+import type { NodeSelectorTerm } from '../../../kubernetes/api/generated/types.ts';
+import { storageLabel, unassignedLocation } from '../../../kubernetes/client/component-helpers/storage-location.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { describeSpecSource, type SpecSource } from '../../causes/spec-source.ts';
 import { code, formatList, namespaceFlag, type ObjectKey } from '../../explanation.ts';

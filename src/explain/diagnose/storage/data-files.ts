@@ -1,9 +1,9 @@
 // Tells a program's data from the other files that a container writes.
 
-import type { Container } from '../../../api/generated/types.ts';
-import type { ContainerStorage } from '../../../cri/inspection.ts';
-import { isWithin } from '../../../cri/node-files.ts';
-import { dirname } from '../../../files/path.ts';
+import { dirname } from '../../../base/files/path.ts';
+import type { Container } from '../../../kubernetes/api/generated/types.ts';
+import type { ContainerStorage } from '../../../kubernetes/cri/inspection.ts';
+import { isWithin } from '../../../kubernetes/cri/node-files.ts';
 import { mountOver } from '../containers/mounts.ts';
 
 const systemDirectory =

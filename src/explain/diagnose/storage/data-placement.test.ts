@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { diagnose, object, type PodOptions, pod } from '../../testing/fake-cluster.ts';
 import type { Json } from '../../testing/stuck-state.ts';
 

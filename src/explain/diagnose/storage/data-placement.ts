@@ -1,10 +1,10 @@
 // Compares where containers write with where their volumes are mounted, and finds who else uses those volumes.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { isWithin } from '../../../cri/node-files.ts';
-import { cleanPath } from '../../../files/path.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { cleanPath } from '../../../base/files/path.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { isWithin } from '../../../kubernetes/cri/node-files.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { causeIn } from '../../causes/ranking.ts';
 import { argsOf, type ClusterReader, keyOf, podsOf } from '../../cluster-reader.ts';

@@ -1,6 +1,6 @@
 // Diagnoses a volume whose data is stored where a node cannot reach it: in the browser, or on a Docker engine.
 
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/generated/types.ts';
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../kubernetes/api/generated/types.ts';
 import {
   dockerVolumeAnnotation,
   isOnDocker,
@@ -8,7 +8,7 @@ import {
   storageConflict,
   storageLabel,
   storageLocationOf,
-} from '../../../client/component-helpers/storage-location.ts';
+} from '../../../kubernetes/client/component-helpers/storage-location.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { code, type Explanation } from '../../explanation.ts';

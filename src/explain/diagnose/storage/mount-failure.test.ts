@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CoreV1Event, Pod } from '../../../api/generated/types.ts';
+import type { CoreV1Event, Pod } from '../../../kubernetes/api/generated/types.ts';
 import { describeCause } from '../../causes/render.ts';
 import { mountFailure } from './mount-failure.ts';
 

@@ -1,7 +1,7 @@
 // Diagnoses a volume mount failure from the kubelet's Event.
 
-import type { ConfigMap, CoreV1Event, Pod } from '../../../api/generated/types.ts';
-import { fileServerHost } from '../../../machine/file-server/address.ts';
+import type { ConfigMap, CoreV1Event, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { fileServerHost } from '../../../nodes/machine/file-server/address.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, find } from '../../cluster-reader.ts';
 import { eventObservation } from '../../observation.ts';

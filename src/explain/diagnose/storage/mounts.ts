@@ -1,7 +1,7 @@
 // Resolves containers' mounts to the storage behind them, to tell which containers share files.
 
-import type { Container, PersistentVolume, Pod, Volume, VolumeMount } from '../../../api/generated/types.ts';
-import { cleanPath } from '../../../files/path.ts';
+import { cleanPath } from '../../../base/files/path.ts';
+import type { Container, PersistentVolume, Pod, Volume, VolumeMount } from '../../../kubernetes/api/generated/types.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';
 import { field } from '../../observation.ts';
 import { containerPath } from '../pods/pod-fields.ts';

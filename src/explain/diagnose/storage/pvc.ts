@@ -7,15 +7,15 @@ import type {
   Pod,
   StorageClass,
   Volume,
-} from '../../../api/generated/types.ts';
+} from '../../../kubernetes/api/generated/types.ts';
 import {
   fileDriver,
   isBuiltInDriver,
   isShareable,
   localPathProvisioner,
-} from '../../../client/component-helpers/disk-driver.ts';
-import { nodeSelectorMatches } from '../../../client/component-helpers/node-affinity.ts';
-import { classOf } from '../../../client/component-helpers/volumes.ts';
+} from '../../../kubernetes/client/component-helpers/disk-driver.ts';
+import { nodeSelectorMatches } from '../../../kubernetes/client/component-helpers/node-affinity.ts';
+import { classOf } from '../../../kubernetes/client/component-helpers/volumes.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, find, type KubeObject, keyOf } from '../../cluster-reader.ts';
 import { code, type Explanation } from '../../explanation.ts';

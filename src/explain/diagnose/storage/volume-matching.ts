@@ -1,9 +1,14 @@
 // Compares a PersistentVolumeClaim with the PersistentVolumes that it could be bound to, as the binder does.
 
-import type { PersistentVolume, PersistentVolumeClaim } from '../../../api/generated/types.ts';
-import { compareQuantity } from '../../../api/quantity.ts';
-import { matches } from '../../../api/selection/requirement.ts';
-import { classOf, isBoundTo, offersModes, requestedStorage } from '../../../client/component-helpers/volumes.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../kubernetes/api/generated/types.ts';
+import { compareQuantity } from '../../../kubernetes/api/quantity.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
+import {
+  classOf,
+  isBoundTo,
+  offersModes,
+  requestedStorage,
+} from '../../../kubernetes/client/component-helpers/volumes.ts';
 import { code, formatList } from '../../explanation.ts';
 import { field } from '../../observation.ts';
 

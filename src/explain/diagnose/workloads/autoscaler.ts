@@ -1,11 +1,11 @@
 // Why a HorizontalPodAutoscaler does not scale its target, is held at its maximum, or scales by the wrong pods.
 
-import type { Deployment, Pod, PodSpec, V2HorizontalPodAutoscaler } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { quantityMilliValue } from '../../../api/quantity.ts';
-import { matches } from '../../../api/selection/requirement.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Deployment, Pod, PodSpec, V2HorizontalPodAutoscaler } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { quantityMilliValue } from '../../../kubernetes/api/quantity.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, find, type KubeObject, podsOf } from '../../cluster-reader.ts';

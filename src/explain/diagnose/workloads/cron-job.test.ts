@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import { parseCron } from '../../../api/validation/workloads/cron-schedule.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { parseCron } from '../../../kubernetes/api/validation/workloads/cron-schedule.ts';
 import { keyOf } from '../../cluster-reader.ts';
 import { diagnose, event, type Fixture, fakeCluster, object, pod } from '../../testing/fake-cluster.ts';
 import { explain } from '../diagnose.ts';

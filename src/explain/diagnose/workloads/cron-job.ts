@@ -1,9 +1,9 @@
 // Diagnoses a CronJob: what its schedule means, how its last run went, and when the next one is.
 
-import type { CronJob, Job } from '../../../api/generated/types.ts';
-import { type CronSchedule, parseCron } from '../../../api/validation/workloads/cron-schedule.ts';
-import { nextTime } from '../../../controllers/cronjob/cron-schedule.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import type { CronJob, Job } from '../../../kubernetes/api/generated/types.ts';
+import { type CronSchedule, parseCron } from '../../../kubernetes/api/validation/workloads/cron-schedule.ts';
+import { nextTime } from '../../../kubernetes/controllers/cronjob/cron-schedule.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { stuckOn } from '../../causes/ranking.ts';
 import { type ClusterReader, keyOf, newest, ownedBy } from '../../cluster-reader.ts';

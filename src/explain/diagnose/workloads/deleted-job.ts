@@ -1,6 +1,6 @@
 // Diagnoses the last run of a CronJob if it failed and its Job has been deleted.
 
-import type { CoreV1Event, CronJob, Job } from '../../../api/generated/types.ts';
+import type { CoreV1Event, CronJob, Job } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { causeIn, withFindings } from '../../causes/ranking.ts';

@@ -1,6 +1,6 @@
 // Diagnoses a pod that its controller has deleted, as it last was.
 
-import type { ContainerStatus, Pod } from '../../../api/generated/types.ts';
+import type { ContainerStatus, Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { type ClusterReader, eventsAbout, type KubeObject } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';

@@ -1,9 +1,9 @@
 // Diagnoses a Job: why it failed, or what it waits for.
 
-import type { CoreV1Event, Job, JobCondition, Pod } from '../../../api/generated/types.ts';
-import { isStartingSlowly } from '../../../api/slow-start.ts';
-import { getControllerOf } from '../../../client/controller/owner-references.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { CoreV1Event, Job, JobCondition, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
+import { getControllerOf } from '../../../kubernetes/client/controller/owner-references.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { causeIn, stuckOn, withFindings } from '../../causes/ranking.ts';
 import { type ClusterReader, eventsAbout, keyOf, newest, ownedBy, timeOfEvent } from '../../cluster-reader.ts';

@@ -1,9 +1,9 @@
 // Compares a workload's pods with its desired count, and passes on the diagnosis of the first that is not ready.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { elapsedSince } from '../../../lib/async/date-steps.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+import { elapsedSince } from '../../../base/lib/async/date-steps.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../../cluster-reader.ts';
 import { type Explanation, formatDuration, joinSentences } from '../../explanation.ts';
 import { field } from '../../observation.ts';

@@ -1,7 +1,7 @@
 // Rules for a controller whose pods the API server rejects. Its error may be minutes old, so each checks again.
 
-import type { LimitRange, Namespace, ResourceQuota } from '../../../api/generated/types.ts';
-import { compareQuantity } from '../../../api/quantity.ts';
+import type { LimitRange, Namespace, ResourceQuota } from '../../../kubernetes/api/generated/types.ts';
+import { compareQuantity } from '../../../kubernetes/api/quantity.ts';
 import { type ClusterReader, find, type KubeObject } from '../../cluster-reader.ts';
 import type { Explanation } from '../../explanation.ts';
 import { causesOf, type Rule } from '../../rules/rule.ts';

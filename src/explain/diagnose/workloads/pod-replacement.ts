@@ -1,9 +1,9 @@
 // Adapts advice about a pod to its owner: where the spec has to be changed, and how the change reaches the pod.
 
-import type { Job, Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { getControllerOf } from '../../../client/controller/owner-references.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
+import type { Job, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { getControllerOf } from '../../../kubernetes/client/controller/owner-references.ts';
 import { withoutAdvice } from '../../causes/cause.ts';
 import { type Edit, patchOf } from '../../causes/edit.ts';
 import { extendCause } from '../../causes/ranking.ts';

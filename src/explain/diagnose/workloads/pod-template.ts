@@ -1,10 +1,16 @@
 // Where a pod's spec comes from, and whether that template has changed since the pod was created.
 
-import type { ControllerRevision, CronJob, Pod, PodSpec, PodTemplateSpec } from '../../../api/generated/types.ts';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import { semanticEqual } from '../../../client/equality.ts';
-import { fieldChanges } from '../../../lib/field-changes.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { fieldChanges } from '../../../base/lib/field-changes.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+import type {
+  ControllerRevision,
+  CronJob,
+  Pod,
+  PodSpec,
+  PodTemplateSpec,
+} from '../../../kubernetes/api/generated/types.ts';
+import { semanticEqual } from '../../../kubernetes/client/equality.ts';
 import { type ClusterReader, type KubeObject, ownedBy, ownersOf } from '../../cluster-reader.ts';
 import { toObservations } from '../../evidence/change-observations.ts';
 import { code } from '../../explanation.ts';

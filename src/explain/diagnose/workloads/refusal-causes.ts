@@ -1,6 +1,6 @@
 // Why the API server rejects a controller's pods, or why it no longer would.
 
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, namespaceFlag, type ObjectKey } from '../../explanation.ts';
 import { type SimilarObjects, withSimilar } from '../../similar-objects.ts';

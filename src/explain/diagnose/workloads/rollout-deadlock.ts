@@ -1,7 +1,7 @@
 // Diagnoses a rolling update whose new pod cannot be scheduled until an old one stops.
 
-import type { Deployment, Pod } from '../../../api/generated/types.ts';
-import { scaledValue } from '../../../api/util/int-or-string.ts';
+import type { Deployment, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { scaledValue } from '../../../kubernetes/api/util/int-or-string.ts';
 import type { Cause } from '../../causes/cause.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { type ClusterReader, keyOf } from '../../cluster-reader.ts';

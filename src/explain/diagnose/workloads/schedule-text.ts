@@ -1,8 +1,8 @@
 // Puts a cron schedule into words. It describes the parsed values, not the text, because a step is not an interval:
 // a step of 45 minutes runs at minutes 0 and 45.
 
-import type { CalendarSchedule, CronSchedule } from '../../../api/validation/workloads/cron-schedule.ts';
-import { formatDuration } from '../../../lib/go-duration.ts';
+import { formatDuration } from '../../../base/lib/go-duration.ts';
+import type { CalendarSchedule, CronSchedule } from '../../../kubernetes/api/validation/workloads/cron-schedule.ts';
 import { formatList } from '../../explanation.ts';
 
 type Field = CalendarSchedule['minute'];

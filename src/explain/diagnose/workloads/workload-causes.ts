@@ -1,6 +1,6 @@
 // Why a workload, a Job or a CronJob does not have the pods that it should.
 
-import { pluralize } from '../../../lib/pluralize.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
 import { defineCauses } from '../../causes/cause.ts';
 import { code, formatList, namespaceFlag, type ObjectKey, sentence } from '../../explanation.ts';
 import { type SimilarObjects, withSimilar } from '../../similar-objects.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Executable } from '../../../cri/inspection.ts';
+import type { Executable } from '../../../kubernetes/cri/inspection.ts';
 import { diagnose, event, type Fixture, object, type PodOptions, pod, running } from '../../testing/fake-cluster.ts';
 
 const crashed = (log: string, options: PodOptions = {}) =>

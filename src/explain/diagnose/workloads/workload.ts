@@ -1,5 +1,6 @@
 // Diagnoses a workload that lacks its desired replicas, usually because a pod fails or cannot be created.
 
+import { pluralize } from '../../../base/lib/pluralize.ts';
 import type {
   DaemonSet,
   Deployment,
@@ -8,10 +9,9 @@ import type {
   ReplicaSet,
   ReplicationController,
   StatefulSet,
-} from '../../../api/generated/types.ts';
-import { byRevision, revisionOf } from '../../../api/helpers/deployment-revision.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { pluralize } from '../../../lib/pluralize.ts';
+} from '../../../kubernetes/api/generated/types.ts';
+import { byRevision, revisionOf } from '../../../kubernetes/api/helpers/deployment-revision.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { patchOf } from '../../causes/edit.ts';
 import { extendCause, stuckOn, withFindings } from '../../causes/ranking.ts';
 import { argsOf, type ClusterReader, find, type KubeObject, keyOf, ownedBy, podsOf } from '../../cluster-reader.ts';

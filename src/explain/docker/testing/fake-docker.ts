@@ -1,6 +1,6 @@
 // A DockerReader over containers that a test describes.
 
-import type { Connections, ContainerOptions, ContainerRecord, VolumeRecord } from '../../../dockerd/api.ts';
+import type { Connections, ContainerOptions, ContainerRecord, VolumeRecord } from '../../../nodes/dockerd/api.ts';
 import { rules } from '../../rules/registry.ts';
 import type { ComposeService, DockerReader } from '../reader.ts';
 

@@ -1,6 +1,6 @@
 // Recognizes misspelt keywords.
 
-import { editDistance } from '../../../lib/edit-distance.ts';
+import { editDistance } from '../../../base/lib/edit-distance.ts';
 
 /** The name that `word` spells in any case, with at most one typo. Stricter than a suggestion: prose must not match. */
 export function intendedName(word: string, names: readonly string[]): string | undefined {

@@ -1,8 +1,8 @@
 // Finds YAML that is valid but loses what the author wrote: text cut by a comment, and misspelt front matter keys.
 
 import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
-import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
-import { lineAt } from '../../../lib/line-at.ts';
+import { lineAt } from '../../../base/lib/line-at.ts';
+import { parseAllDocuments } from '../../../kubernetes/api/serializer/yaml-parser.ts';
 import { repair } from '../front-matter.ts';
 import { LessonWarning, textWarning } from '../lesson-warning.ts';
 import { intendedName } from './typo.ts';

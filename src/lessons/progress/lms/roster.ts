@@ -1,7 +1,7 @@
 // Reads a list of students: a roster or gradebook that an LMS exported, or cells pasted from a spreadsheet.
 
 import Papa from 'papaparse';
-import { decodeDocument } from '../../../lib/encoding/document.ts';
+import { decodeDocument } from '../../../base/lib/encoding/document.ts';
 import { columnNamed, isFromCanvas } from './target.ts';
 
 export interface Roster {

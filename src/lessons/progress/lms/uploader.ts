@@ -1,6 +1,6 @@
 // Finds who handed in a file, from the name that an LMS gave it in its download of an assignment's submissions.
 
-import { pushTo } from '../../../lib/maps.ts';
+import { pushTo } from '../../../base/lib/maps.ts';
 import { looseWords } from './name-words.ts';
 import type { RosterEntry } from './roster.ts';
 

@@ -1,14 +1,14 @@
 // Overlays the objects of files on the cluster's, for `istioctl analyze`.
 
 import { crdManifests } from '../../../addons/istio/crds/index.ts';
-import type { CustomResourceDefinition, JSONSchemaProps } from '../../../api/generated/types.ts';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import { meshCauses } from '../../../explain/addons/istio/mesh-causes.ts';
 import { fullName, type Message, titleOf } from '../../../explain/addons/istio/messages.ts';
 import { type ClusterReader, type KubeObject, keyOf } from '../../../explain/cluster-reader.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import { readObjects } from '../../../kubectl/resource/files.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import type { CustomResourceDefinition, JSONSchemaProps } from '../../../kubernetes/api/generated/types.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
+import { readObjects } from '../../../tools/kubectl/resource/files.ts';
 
 function jsonTypeOf(value: unknown): string {
   if (value === null) return 'null';

@@ -1,17 +1,17 @@
 // `istioctl analyze`: runs the mesh's analyzers on the cluster, on files, or on both.
 
 import { parseMeshConfig } from '../../../addons/istio/api/index.ts';
-import { CliError } from '../../../command/errors.ts';
-import { array, bool, duration, text } from '../../../command/flags.ts';
+import { CliError } from '../../../base/command/errors.ts';
+import { array, bool, duration, text } from '../../../base/command/flags.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { callerAnalyzer, configAnalyzers, runAnalyzers } from '../../../explain/addons/istio/analyzers.ts';
 import { meshCauses } from '../../../explain/addons/istio/mesh-causes.ts';
 import { describeMessage, levels, type Message, titleOf } from '../../../explain/addons/istio/messages.ts';
 import { objectAt } from '../../../explain/addons/istio/snapshot.ts';
 import type { KubeObject } from '../../../explain/cluster-reader.ts';
 import { createClusterReader } from '../../../explain/create-reader.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
-import { readText } from '../../../kubectl/resource/files.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import { readText } from '../../../tools/kubectl/resource/files.ts';
 import { matches } from '../../interpreter/pattern.ts';
 import { overlayFiles } from './analyze-files.ts';
 import { clusterReader, completeSnapshot, proxyId } from './client.ts';

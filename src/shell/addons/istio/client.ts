@@ -2,18 +2,18 @@
 
 import { proxyAdmin } from '../../../addons/istio/api/admin.ts';
 import { istioNamespace, proxyTypeOf } from '../../../addons/istio/api/index.ts';
-import type { ConfigMap, Pod } from '../../../api/generated/types.ts';
-import { apiPath } from '../../../api/paths.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { readSnapshot } from '../../../explain/addons/istio/snapshot.ts';
 import type { ClusterReader } from '../../../explain/cluster-reader.ts';
 import { createClusterReader } from '../../../explain/create-reader.ts';
-import { isNotFound } from '../../../kubectl/cli/errors.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import type { Info } from '../../../kubectl/resource/builder.ts';
-import { podsOfWorkload } from '../../../kubectl/resource/pods.ts';
-import { pathOf } from '../../../kubectl/rest/discovery.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { ConfigMap, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { apiPath } from '../../../kubernetes/api/paths.ts';
+import { isNotFound } from '../../../tools/kubectl/cli/errors.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
+import type { Info } from '../../../tools/kubectl/resource/builder.ts';
+import { podsOfWorkload } from '../../../tools/kubectl/resource/pods.ts';
+import { pathOf } from '../../../tools/kubectl/rest/discovery.ts';
 
 export const apiFetch =
   (kube: Kube) =>

@@ -3,9 +3,9 @@
 import { meshConfigMap } from '../../../addons/istio/api/index.ts';
 import { addonClient, listAddons } from '../../../addons/manager/operations.ts';
 import { prometheus } from '../../../addons/prometheus/addon.ts';
-import { bool, int, text } from '../../../command/flags.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
+import { bool, int, text } from '../../../base/command/flags.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
 import { apiFetch, readSetting } from './client.ts';
 
 const views = {

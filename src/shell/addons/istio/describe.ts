@@ -14,8 +14,7 @@ import {
   workloadOf,
 } from '../../../addons/istio/api/index.ts';
 import { securityConfigFor } from '../../../addons/istio/api/security/select.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { bool } from '../../../command/flags.ts';
+import { bool } from '../../../base/command/flags.ts';
 import { destinationFaults, destinationsOf, virtualServiceFor } from '../../../explain/addons/istio/destinations.ts';
 import { exposedPort, gatewayServices } from '../../../explain/addons/istio/gateways.ts';
 import { fullName } from '../../../explain/addons/istio/messages.ts';
@@ -24,7 +23,8 @@ import { checkTlsModes, portPairs, rulesFor } from '../../../explain/addons/isti
 import { sameKey } from '../../../explain/addons/proxies/recorded.ts';
 import { describeCause } from '../../../explain/causes/render.ts';
 import { keyOf } from '../../../explain/cluster-reader.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
 import { clusterReader, completeSnapshot, getObject, getPod, proxyId } from './client.ts';
 import { printable } from './output.ts';
 

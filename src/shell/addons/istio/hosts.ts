@@ -4,7 +4,7 @@ import { boundHosts, type GatewayServer } from '../../../addons/istio/api/gatewa
 import { resolveGateway } from '../../../addons/istio/api/hosts.ts';
 import type { IstioGateway, VirtualService } from '../../../addons/istio/api/index.ts';
 import { hasLabels, proxyTypeOf } from '../../../addons/istio/api/workloads.ts';
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { type List, sourceOf } from '../../commands/curl/published-hosts.ts';
 
 /** A server names either a port of the gateway's Service or its target port. */

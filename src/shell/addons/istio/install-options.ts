@@ -2,14 +2,14 @@
 
 import { mergeSpec, parseInstallOptions } from '../../../addons/istio/manifests/values.ts';
 import { legacySidecarsMark, profiles } from '../../../addons/istio/release/names.ts';
-import { array, bool, strings, text } from '../../../command/flags.ts';
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import { at } from '../../../kubectl/object.ts';
-import { parseDocuments } from '../../../kubectl/resource/documents.ts';
-import { readText } from '../../../kubectl/resource/files.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { array, bool, strings, text } from '../../../base/command/flags.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
+import { at } from '../../../tools/kubectl/object.ts';
+import { parseDocuments } from '../../../tools/kubectl/resource/documents.ts';
+import { readText } from '../../../tools/kubectl/resource/files.ts';
 import { rejectUnsupported } from './unsupported.ts';
 
 export const manifestsFlags = [

@@ -4,12 +4,12 @@ import type { Addon } from '../../../addons/addon.ts';
 import { version } from '../../../addons/istio/images.ts';
 import { ResourcesInUse } from '../../../addons/manager/custom-resources.ts';
 import { addonClient, disableAddons, enableAddons, waitForAddons } from '../../../addons/manager/operations.ts';
-import { readConfirmation } from '../../../command/confirm.ts';
-import { bool, duration } from '../../../command/flags.ts';
-import { sleep } from '../../../env/clock.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
+import { readConfirmation } from '../../../base/command/confirm.ts';
+import { bool, duration } from '../../../base/command/flags.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
 import { apiFetch } from './client.ts';
 import { readSettings, settingsFlags } from './install-options.ts';
 

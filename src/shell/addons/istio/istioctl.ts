@@ -2,16 +2,16 @@
 
 import { istioNamespace } from '../../../addons/istio/api/index.ts';
 import { completionScript } from '../../../addons/istio/release/names.ts';
-import { findCall } from '../../../command/call.ts';
-import { CliError, UsageError } from '../../../command/errors.ts';
-import { text } from '../../../command/flags.ts';
-import { nameOfCommand, suggestions } from '../../../command/tree.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import { connect } from '../../../kubectl/connect.ts';
-import { globalFlags } from '../../../kubectl/kube.ts';
-import { waitForControllers } from '../../../kubectl/recent-writes.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { findCall } from '../../../base/command/call.ts';
+import { CliError, UsageError } from '../../../base/command/errors.ts';
+import { text } from '../../../base/command/flags.ts';
+import { nameOfCommand, suggestions } from '../../../base/command/tree.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import { connect } from '../../../tools/kubectl/connect.ts';
+import { globalFlags } from '../../../tools/kubectl/kube.ts';
+import { waitForControllers } from '../../../tools/kubectl/recent-writes.ts';
 import { findInPath } from '../../commands/bash.ts';
 import { clientCommand } from '../../commands/cluster-cli.ts';
 import { analyze } from './analyze.ts';

@@ -3,14 +3,14 @@
 import { meshConfigMap, parseMeshConfig } from '../../../addons/istio/api/index.ts';
 import { injectPod, skipReason } from '../../../addons/istio/inject/inject.ts';
 import { injectorConfigMap, injectorValues } from '../../../addons/istio/inject/values.ts';
-import type { PodTemplateSpec } from '../../../api/generated/types.ts';
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
-import { text } from '../../../command/flags.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import { at, type KubeObject } from '../../../kubectl/object.ts';
-import { readObjects, readText } from '../../../kubectl/resource/files.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { text } from '../../../base/command/flags.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { PodTemplateSpec } from '../../../kubernetes/api/generated/types.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import { at, type KubeObject } from '../../../tools/kubectl/object.ts';
+import { readObjects, readText } from '../../../tools/kubectl/resource/files.ts';
 import { readSetting } from './client.ts';
 
 function templateOf(object: KubeObject): unknown {

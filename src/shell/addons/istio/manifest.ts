@@ -2,10 +2,10 @@
 
 import { manifests } from '../../../addons/istio/manifests/index.ts';
 import { profiles } from '../../../addons/istio/release/names.ts';
-import { ownManifestsHeader } from '../../../kubectl/advice/addon-hints.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import { asJson } from '../../../kubectl/object.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import { ownManifestsHeader } from '../../../tools/kubectl/advice/addon-hints.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import { asJson } from '../../../tools/kubectl/object.ts';
 import { install } from './install.ts';
 import { manifestsDirectory, manifestsFlags, readSettings, settingsFlags } from './install-options.ts';
 

@@ -1,9 +1,9 @@
 // Tables and structured output.
 
-import { text } from '../../../command/flags.ts';
-import { formatTable } from '../../../command/tabwriter.ts';
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { text } from '../../../base/command/flags.ts';
+import { formatTable } from '../../../base/command/tabwriter.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
 
 export type Row = (string | number)[];
 

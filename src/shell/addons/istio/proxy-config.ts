@@ -1,8 +1,8 @@
 // `istioctl proxy-config`: reads a proxy's configuration from its admin port, so it works while istiod is down.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { bool, text } from '../../../command/flags.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import { bool, text } from '../../../base/command/flags.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
 import { callProxy, getPod, proxyId } from './client.ts';
 import { outputFlag, printStructured, table } from './output.ts';
 import { type View, views } from './proxy-views.ts';

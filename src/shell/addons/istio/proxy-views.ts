@@ -3,8 +3,8 @@
 import { proxyPorts } from '../../../addons/istio/api/index.ts';
 import type { FilterChain, MeshListener, MeshProxyConfig } from '../../../addons/istio/proxy/config.ts';
 import type { PathMatch, RouteSource, UpstreamCluster } from '../../../addons/routing/model.ts';
-import { parseIp } from '../../../api/util/ip.ts';
-import { bool, type FlagSpec, type Flags, int, text } from '../../../command/flags.ts';
+import { bool, type FlagSpec, type Flags, int, text } from '../../../base/command/flags.ts';
+import { parseIp } from '../../../kubernetes/api/util/ip.ts';
 import { proxyId } from './client.ts';
 import type { Row } from './output.ts';
 

@@ -2,12 +2,12 @@
 
 import { istiodPorts, istioNamespace, type SyncStatus, syncStatusPath } from '../../../addons/istio/api/index.ts';
 import { version } from '../../../addons/istio/images.ts';
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { humanDuration } from '../../../api/human-duration.ts';
-import { bool, int } from '../../../command/flags.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
+import { bool, int } from '../../../base/command/flags.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { humanDuration } from '../../../kubernetes/api/human-duration.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
 import { getPod, proxyId } from './client.ts';
 import { outputFlag, printable, printStructured, type Row, table } from './output.ts';
 

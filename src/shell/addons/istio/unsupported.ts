@@ -1,6 +1,6 @@
 // Upstream's commands and flags that are not implemented, each with a reason or an alternative.
 
-import { manualUrl } from '../../../lib/manual.ts';
+import { manualUrl } from '../../../base/lib/manual.ts';
 
 const reasons: [names: RegExp, reason: string][] = [
   [/^(waypoint|ztunnel-config|zc)$/, 'The mesh has sidecars only, not ambient mode'],

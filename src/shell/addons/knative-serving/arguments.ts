@@ -1,6 +1,6 @@
 // Parsers for the arguments and flag values that several commands share.
 
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
 
 export function singleName({ args, path }: CommandContext): string {
   if (args.length === 1 && args[0]) return args[0];

@@ -1,13 +1,13 @@
 // Typed requests for Knative's kinds, with kubectl's credentials and namespace.
 
 import type { KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import type { Resource } from '../../../client/index.ts';
-import { sleep } from '../../../env/clock.ts';
-import { isNotFound, isReason } from '../../../kubectl/cli/errors.ts';
-import type { Kube } from '../../../kubectl/kube.ts';
-import { watchObject } from '../../../kubectl/resource/watching.ts';
-import type { Query } from '../../../kubectl/rest/client.ts';
-import { apiVersionOf, collectionPathOf, pathOf } from '../../../kubectl/rest/discovery.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
+import { isNotFound, isReason } from '../../../tools/kubectl/cli/errors.ts';
+import type { Kube } from '../../../tools/kubectl/kube.ts';
+import { watchObject } from '../../../tools/kubectl/resource/watching.ts';
+import type { Query } from '../../../tools/kubectl/rest/client.ts';
+import { apiVersionOf, collectionPathOf, pathOf } from '../../../tools/kubectl/rest/discovery.ts';
 
 const updateAttempts = 5;
 const retryStepMs = 200;

@@ -1,12 +1,12 @@
 // What the `describe` commands share. A description is a list of lines, with tabs between columns.
 
 import type { Condition, KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import { shortHumanDuration } from '../../../api/human-duration.ts';
-import type { Resource } from '../../../client/index.ts';
-import { bool } from '../../../command/flags.ts';
-import { alignTabs, describeTabs } from '../../../command/tabwriter.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
-import { outputOf, printFlags } from '../../../kubectl/print/printer.ts';
+import { bool } from '../../../base/command/flags.ts';
+import { alignTabs, describeTabs } from '../../../base/command/tabwriter.ts';
+import { shortHumanDuration } from '../../../kubernetes/api/human-duration.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import { outputOf, printFlags } from '../../../tools/kubectl/print/printer.ts';
 import { singleName } from './arguments.ts';
 import { clientFor } from './client.ts';
 import { printObject } from './list.ts';

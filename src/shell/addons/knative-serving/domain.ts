@@ -2,9 +2,9 @@
 
 import { domainMappings, knativeServices, routes } from '../../../addons/knative-serving/api/resources.ts';
 import type { DomainMapping, KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import { type Resource, services } from '../../../client/index.ts';
-import { text } from '../../../command/flags.ts';
-import type { Command, CommandContext } from '../../../kubectl/cli/command.ts';
+import { text } from '../../../base/command/flags.ts';
+import { type Resource, services } from '../../../kubernetes/client/index.ts';
+import type { Command, CommandContext } from '../../../tools/kubectl/cli/command.ts';
 import { singleName } from './arguments.ts';
 import { clientFor } from './client.ts';
 import { describeCommand, fields, section } from './describe.ts';

@@ -1,7 +1,7 @@
 // The hosts of Routes and DomainMappings.
 
 import type { Route } from '../../../addons/knative-serving/api/types.ts';
-import type { Service } from '../../../api/generated/types.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
 import { type List, type PublishedHost, sourceOf } from '../../commands/curl/published-hosts.ts';
 
 type Kind = 'Route' | 'DomainMapping';

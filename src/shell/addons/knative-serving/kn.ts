@@ -1,17 +1,17 @@
 // `kn`, compatible with the Serving commands of the Knative client: finds the subcommand, runs it and reports errors.
 
 import { version } from '../../../addons/knative-serving/images.ts';
-import { findCall } from '../../../command/call.ts';
-import { UsageError } from '../../../command/errors.ts';
-import { bool, text } from '../../../command/flags.ts';
-import { nameOfCommand } from '../../../command/tree.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import { isNotFound } from '../../../kubectl/cli/errors.ts';
-import { connect } from '../../../kubectl/connect.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { globalFlags } from '../../../kubectl/kube.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { findCall } from '../../../base/command/call.ts';
+import { UsageError } from '../../../base/command/errors.ts';
+import { bool, text } from '../../../base/command/flags.ts';
+import { nameOfCommand } from '../../../base/command/tree.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import { isNotFound } from '../../../tools/kubectl/cli/errors.ts';
+import { connect } from '../../../tools/kubectl/connect.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
+import { globalFlags } from '../../../tools/kubectl/kube.ts';
 import type { CommandContext } from '../../command.ts';
 import { clientCommand } from '../../commands/cluster-cli.ts';
 import { domain } from './domain.ts';

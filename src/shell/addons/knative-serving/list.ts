@@ -2,13 +2,13 @@
 
 import { conditionOf } from '../../../addons/knative-serving/api/conditions.ts';
 import type { KnativeObject } from '../../../addons/knative-serving/api/types.ts';
-import { translateTimestampSince } from '../../../api/time.ts';
-import type { Resource } from '../../../client/index.ts';
-import { bool } from '../../../command/flags.ts';
-import { formatTable } from '../../../command/tabwriter.ts';
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
-import type { KubeObject } from '../../../kubectl/object.ts';
-import { outputOf, printFlags, resultPrinter } from '../../../kubectl/print/printer.ts';
+import { bool } from '../../../base/command/flags.ts';
+import { formatTable } from '../../../base/command/tabwriter.ts';
+import { translateTimestampSince } from '../../../kubernetes/api/time.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import type { KubeObject } from '../../../tools/kubectl/object.ts';
+import { outputOf, printFlags, resultPrinter } from '../../../tools/kubectl/print/printer.ts';
 import { clientFor } from './client.ts';
 
 export const listFlags = [

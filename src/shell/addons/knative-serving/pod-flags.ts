@@ -1,10 +1,10 @@
 // The flags that edit the pod spec of a Service's template.
 
 import type { RevisionSpec } from '../../../addons/knative-serving/api/types.ts';
-import type { Container, Probe, Volume } from '../../../api/generated/types.ts';
-import { parseQuantity } from '../../../api/quantity.ts';
-import { hashOf } from '../../../client/equality.ts';
-import { array, type Flags, int, strings, text } from '../../../command/flags.ts';
+import { array, type Flags, int, strings, text } from '../../../base/command/flags.ts';
+import type { Container, Probe, Volume } from '../../../kubernetes/api/generated/types.ts';
+import { parseQuantity } from '../../../kubernetes/api/quantity.ts';
+import { hashOf } from '../../../kubernetes/client/equality.ts';
 import { changeList, changeMap, cut, parseChanges } from './arguments.ts';
 
 const probeKinds = ['liveness', 'readiness'] as const;

@@ -3,8 +3,8 @@
 import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
 import { knativeServices, revisions } from '../../../addons/knative-serving/api/resources.ts';
 import type { KnativeService, Revision } from '../../../addons/knative-serving/api/types.ts';
-import { bool, text } from '../../../command/flags.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
+import { bool, text } from '../../../base/command/flags.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
 import { clientFor } from './client.ts';
 import { describeCommand, fields, indent } from './describe.ts';
 import { listedNamespace, listFlags, listObjects, printList, statusColumns } from './list.ts';

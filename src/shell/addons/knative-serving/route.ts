@@ -1,7 +1,7 @@
 // `kn route`.
 
 import { routes } from '../../../addons/knative-serving/api/resources.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
 import { describeCommand, fields, indent, section } from './describe.ts';
 import { listFlags, listObjects, printList, readiness } from './list.ts';
 

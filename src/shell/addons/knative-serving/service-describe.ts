@@ -3,7 +3,7 @@
 import { conditionOf } from '../../../addons/knative-serving/api/conditions.ts';
 import { knativeServices, revisions } from '../../../addons/knative-serving/api/resources.ts';
 import type { KnativeService, Revision, TrafficTarget } from '../../../addons/knative-serving/api/types.ts';
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
 import { clientFor } from './client.ts';
 import { age, describeCommand, fields, indent, section } from './describe.ts';
 import { generationOf, revisionSettings, revisionSummary, serviceSelector, sortRevisions } from './revision.ts';

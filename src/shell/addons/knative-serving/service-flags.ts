@@ -2,10 +2,10 @@
 
 import { labelKeys } from '../../../addons/knative-serving/api/names.ts';
 import type { KnativeService } from '../../../addons/knative-serving/api/types.ts';
-import { array, bool, type FlagSpec, type Flags, int, text } from '../../../command/flags.ts';
-import { rfc3339 } from '../../../env/clock.ts';
-import { randomInt } from '../../../env/random.ts';
-import { systemRandom } from '../../../env/system-random.ts';
+import { array, bool, type FlagSpec, type Flags, int, text } from '../../../base/command/flags.ts';
+import { rfc3339 } from '../../../base/env/clock.ts';
+import { randomInt } from '../../../base/env/random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
 import { type Change, changeMap, parseChanges } from './arguments.ts';
 import { editPodSpec, podFlags } from './pod-flags.ts';
 

@@ -1,7 +1,7 @@
 // Applies --untag, --tag and --traffic, in that order, to a Service's traffic targets.
 
 import type { KnativeService, TrafficTarget } from '../../../addons/knative-serving/api/types.ts';
-import { type Flags, strings } from '../../../command/flags.ts';
+import { type Flags, strings } from '../../../base/command/flags.ts';
 import { createsRevision } from './service-flags.ts';
 
 const latest = '@latest';

@@ -1,6 +1,6 @@
 // Upstream's commands and flags that are not implemented, each with a reason or an alternative.
 
-import { manualUrl } from '../../../lib/manual.ts';
+import { manualUrl } from '../../../base/lib/manual.ts';
 
 export const noEventing = 'Knative Eventing is not part of Drydock';
 

@@ -3,14 +3,14 @@
 import { conditionOf, isObserved } from '../../../addons/knative-serving/api/conditions.ts';
 import { knativeServices } from '../../../addons/knative-serving/api/resources.ts';
 import type { KnativeObject, KnativeService } from '../../../addons/knative-serving/api/types.ts';
-import type { Resource } from '../../../client/index.ts';
-import { bool, type Flags, int } from '../../../command/flags.ts';
-import type { Cancel } from '../../../env/clock.ts';
-import type { CommandContext } from '../../../kubectl/cli/command.ts';
-import type { KubeObject } from '../../../kubectl/object.ts';
-import { deadline } from '../../../kubectl/resource/watching.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { bool, type Flags, int } from '../../../base/command/flags.ts';
+import type { Cancel } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { Resource } from '../../../kubernetes/client/index.ts';
+import type { CommandContext } from '../../../tools/kubectl/cli/command.ts';
+import type { KubeObject } from '../../../tools/kubectl/object.ts';
+import { deadline } from '../../../tools/kubectl/resource/watching.ts';
 import { clientFor } from './client.ts';
 
 const timeoutFlag = int('wait-timeout', 'Seconds to wait before giving up', { default: '600' });

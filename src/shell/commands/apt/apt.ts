@@ -1,9 +1,9 @@
 // apt, apt-get, apt-cache, apt-mark and dpkg on the nodes of a kubeadm-style cluster.
 
+import { bool, flagList } from '../../../base/command/flags.ts';
+import { matchesGlob } from '../../../base/lib/glob.ts';
+import { minorOf } from '../../../cluster/kubeadm-files/versions.ts';
 import { debianVersion, repositoryOf, writePackages } from '../../../cluster/systemd/packages.ts';
-import { bool, flagList } from '../../../command/flags.ts';
-import { minorOf } from '../../../kubeadm/files/versions.ts';
-import { matchesGlob } from '../../../lib/glob.ts';
 import { out, type ShellCommand } from '../../command.ts';
 import { type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';
 import { install, loadPackages } from './install.ts';

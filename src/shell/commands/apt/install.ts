@@ -1,6 +1,7 @@
 // `apt-get install`. It only records the version: a running kubelet keeps its own until it restarts.
 
-import { compareReleases } from '../../../api/util/compare-releases.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { matchesGlob } from '../../../base/lib/glob.ts';
 import { availableReleases } from '../../../cluster/systemd/package-sources.ts';
 import {
   debianVersion,
@@ -9,8 +10,7 @@ import {
   sourcesFile,
   writePackages,
 } from '../../../cluster/systemd/packages.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { matchesGlob } from '../../../lib/glob.ts';
+import { compareReleases } from '../../../kubernetes/api/util/compare-releases.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 

@@ -1,8 +1,8 @@
 // `apt update`: reads the package repositories that a node's sources list.
 
+import { minorOf, releases } from '../../../cluster/kubeadm-files/versions.ts';
 import { indexFileOf, readSources } from '../../../cluster/systemd/package-sources.ts';
 import { repositoryOf } from '../../../cluster/systemd/packages.ts';
-import { minorOf, releases } from '../../../kubeadm/files/versions.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 

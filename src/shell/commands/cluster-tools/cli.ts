@@ -1,10 +1,10 @@
 // What minikube, kind and k3d share: finds the subcommand, parses its flags and reports errors.
 
-import { findCall } from '../../../command/call.ts';
-import type { Flags } from '../../../command/flags.ts';
-import { type CommandNode, descend } from '../../../command/tree.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { findCall } from '../../../base/command/call.ts';
+import type { Flags } from '../../../base/command/flags.ts';
+import { type CommandNode, descend } from '../../../base/command/tree.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 
 export interface Call {

@@ -5,8 +5,8 @@ import { openTerminal } from '../../../../test/integration/support/terminal.ts';
 import { type Time, virtualTime } from '../../../../test/integration/support/time.ts';
 import type { Cluster, ProcessStatus } from '../../../cluster/cluster.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
-import { fullName } from '../../../cri/image-reference.ts';
-import { decodeValue, encodeValue } from '../../../cri/wire/calls.ts';
+import { fullName } from '../../../kubernetes/cri/image-reference.ts';
+import { decodeValue, encodeValue } from '../../../kubernetes/cri/wire/calls.ts';
 
 const { cluster, pass } = useSimulatedCluster(singleControlPlane);
 let time: Time;

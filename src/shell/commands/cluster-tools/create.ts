@@ -1,8 +1,8 @@
 // Stands in for creating a cluster: says which one is running, and how it differs from the one requested.
 
-import type { Node } from '../../../api/generated/types.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { maxPort } from '../../../lib/integer-limits.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { maxPort } from '../../../base/lib/integer-limits.ts';
+import type { Node } from '../../../kubernetes/api/generated/types.ts';
 import { type CommandContext, capture } from '../../command.ts';
 import { startCluster } from './power.ts';
 import { type ClassName, provideStorageClass } from './storage-class.ts';

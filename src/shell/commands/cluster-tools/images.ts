@@ -1,10 +1,10 @@
 // Loads images into the cluster. Nothing is copied, because nodes read the store of built, tagged and loaded images.
 
-import { localhostPortOf } from '../../../api/localhost-service.ts';
-import { fullName } from '../../../cri/image-reference.ts';
-import { DaemonClient, hasOnlyDockerNodes } from '../../../docker/client.ts';
-import { familiarName } from '../../../dockerd/api.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { localhostPortOf } from '../../../kubernetes/api/localhost-service.ts';
+import { fullName } from '../../../kubernetes/cri/image-reference.ts';
+import { familiarName } from '../../../nodes/dockerd/api.ts';
+import { DaemonClient, hasOnlyDockerNodes } from '../../../tools/docker/client.ts';
 import { type CommandContext, out } from '../../command.ts';
 
 export const docker = (run: CommandContext, ...words: string[]): Promise<number> =>

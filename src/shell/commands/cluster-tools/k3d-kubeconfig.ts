@@ -1,8 +1,8 @@
 // k3d kubeconfig: prints the page's kubeconfig, or merges it into a file.
 
-import { bool, flagList, text } from '../../../command/flags.ts';
-import { kubeconfigAsFile, openKubeconfig } from '../../../kubectl/kubeconfig-file.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { bool, flagList, text } from '../../../base/command/flags.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import { kubeconfigAsFile, openKubeconfig } from '../../../tools/kubectl/kubeconfig-file.ts';
 import { filesIn } from '../../filesystem.ts';
 import type { Call, ToolCommand } from './cli.ts';
 

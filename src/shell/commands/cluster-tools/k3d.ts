@@ -1,6 +1,6 @@
 // The subcommands of k3d that handouts use.
 
-import { array, flagList, int, text } from '../../../command/flags.ts';
+import { array, flagList, int, text } from '../../../base/command/flags.ts';
 import { err } from '../../command.ts';
 import { clusterTool, type ToolCommand } from './cli.ts';
 import { clusterName, createCluster, parsePortMapping } from './create.ts';

@@ -1,6 +1,6 @@
 // Reads what a kind configuration file requests.
 
-import { parseYamlValue } from '../../../api/serializer/yaml-parser.ts';
+import { parseYamlValue } from '../../../kubernetes/api/serializer/yaml-parser.ts';
 import { type ClusterRequest, parsePortMapping } from './create.ts';
 
 type Fields = Record<string, unknown>;

@@ -1,8 +1,8 @@
 // The subcommands of kind that handouts use.
 
-import { flagList, text } from '../../../command/flags.ts';
-import { collect, toBytes } from '../../../lib/encoding/bytes.ts';
-import { withErrorContext } from '../../../lib/errors.ts';
+import { flagList, text } from '../../../base/command/flags.ts';
+import { collect, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { withErrorContext } from '../../../base/lib/errors.ts';
 import type { CommandContext } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { nodeNames } from '../ssh/connection.ts';

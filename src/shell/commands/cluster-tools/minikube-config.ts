@@ -1,6 +1,6 @@
 // minikube config: stores settings in minikube's file. They have no effect on the cluster.
 
-import { withErrorContext } from '../../../lib/errors.ts';
+import { withErrorContext } from '../../../base/lib/errors.ts';
 import { err } from '../../command.ts';
 import type { Call, ToolCommand } from './cli.ts';
 

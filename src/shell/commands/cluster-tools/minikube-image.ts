@@ -1,7 +1,7 @@
 // minikube image and docker-env.
 
-import { array, bool, flagList, text } from '../../../command/flags.ts';
-import { DaemonClient, hasOnlyDockerNodes } from '../../../docker/client.ts';
+import { array, bool, flagList, text } from '../../../base/command/flags.ts';
+import { DaemonClient, hasOnlyDockerNodes } from '../../../tools/docker/client.ts';
 import type { ToolCommand } from './cli.ts';
 import { docker, isFile, loadArchive, loadImage } from './images.ts';
 

@@ -1,8 +1,8 @@
 // minikube node.
 
+import { flagList } from '../../../base/command/flags.ts';
 import type { NodePool } from '../../../cluster/cluster.ts';
 import { allNodes } from '../../../cluster/config/config.ts';
-import { flagList } from '../../../command/flags.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { nodeNames } from '../ssh/connection.ts';
 import type { Call, ToolCommand } from './cli.ts';

@@ -1,6 +1,6 @@
 // The subcommands of minikube that handouts and tutorials use.
 
-import { flagList, int, strings, text } from '../../../command/flags.ts';
+import { flagList, int, strings, text } from '../../../base/command/flags.ts';
 import { out } from '../../command.ts';
 import { clusterTool, refusal, type ToolCommand } from './cli.ts';
 import { createCluster, parsePortMapping } from './create.ts';

@@ -1,10 +1,10 @@
 // Stops and starts nodes, or the whole cluster. Disks are flushed first, and never deleted.
 
+import { sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
 import type { Cluster, ProcessStatus } from '../../../cluster/cluster.ts';
 import { nodeOfProcess } from '../../../cluster/config/config.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
-import { sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { refusal, type ToolCommand } from './cli.ts';
 

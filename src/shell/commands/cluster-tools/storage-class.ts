@@ -1,14 +1,14 @@
 // Provides the default StorageClass of a kind or k3d cluster, whose claims bind once a pod uses them.
 
-import type { StorageClass } from '../../../api/generated/types.ts';
-import { localPathClass } from '../../../client/component-helpers/local-path-class.ts';
+import type { StorageClass } from '../../../kubernetes/api/generated/types.ts';
+import { localPathClass } from '../../../kubernetes/client/component-helpers/local-path-class.ts';
 import {
   diskDriver,
   persistentVolumeClaims,
   RestClient,
   storageClasses,
   volumeAnnotations,
-} from '../../../client/index.ts';
+} from '../../../kubernetes/client/index.ts';
 import type { CommandContext } from '../../command.ts';
 
 /** `standard` keeps the built-in provisioner, so that expansion and snapshots still work after `kind create cluster`. */

@@ -1,10 +1,10 @@
 // Lookup, filters and output formats shared by crictl's subcommands.
 
-import { matches } from '../../../api/cel/regexp.ts';
-import { array, bool, type Flags, int, text } from '../../../command/flags.ts';
-import { formatTable } from '../../../command/tabwriter.ts';
-import { compileTemplate } from '../../../kubectl/print/go-template.ts';
-import { toYaml } from '../../../lib/encoding/yaml.ts';
+import { array, bool, type Flags, int, text } from '../../../base/command/flags.ts';
+import { formatTable } from '../../../base/command/tabwriter.ts';
+import { toYaml } from '../../../base/lib/encoding/yaml.ts';
+import { matches } from '../../../kubernetes/api/cel/regexp.ts';
+import { compileTemplate } from '../../../tools/kubectl/print/go-template.ts';
 import { out } from '../../command.ts';
 import type { NodeContext } from '../node-cli.ts';
 

@@ -1,11 +1,11 @@
 // crictl's subcommands for containers.
 
-import { parseTime } from '../../../api/time.ts';
-import { bool, int, text } from '../../../command/flags.ts';
-import { timeAgo } from '../../../command/human-units.ts';
-import { logFormatter } from '../../../cri/log-format.ts';
-import type { ContainerConfig, ContainerStatus, ExecOptions } from '../../../cri/runtime.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
+import { bool, int, text } from '../../../base/command/flags.ts';
+import { timeAgo } from '../../../base/command/human-units.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { parseTime } from '../../../kubernetes/api/time.ts';
+import { logFormatter } from '../../../kubernetes/cri/log-format.ts';
+import type { ContainerConfig, ContainerStatus, ExecOptions } from '../../../kubernetes/cri/runtime.ts';
 import { out } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
 import { callUnits, type NodeCommand, type NodeContext } from '../node-cli.ts';

@@ -1,9 +1,13 @@
 // `crictl`: talks to a node's container runtime, without the kubelet or the API server.
 
-import { text } from '../../../command/flags.ts';
-import { readTextFile } from '../../../cri/node-files.ts';
-import { RuntimeError } from '../../../cri/runtime.ts';
-import { isRuntimeEndpoint, runtimeEndpoint, runtimeValidationError } from '../../../kubelet/service/files.ts';
+import { text } from '../../../base/command/flags.ts';
+import { readTextFile } from '../../../kubernetes/cri/node-files.ts';
+import { RuntimeError } from '../../../kubernetes/cri/runtime.ts';
+import {
+  isRuntimeEndpoint,
+  runtimeEndpoint,
+  runtimeValidationError,
+} from '../../../kubernetes/kubelet/service/files.ts';
 import { out } from '../../command.ts';
 import { type NodeContext, nodeCli } from '../node-cli.ts';
 import { objectFlags, printObjects } from './common.ts';

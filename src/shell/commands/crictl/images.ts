@@ -1,9 +1,9 @@
 // crictl's subcommands for images.
 
-import { bool } from '../../../command/flags.ts';
-import { humanSize } from '../../../command/human-units.ts';
-import type { Image } from '../../../cri/runtime.ts';
-import { wrapError } from '../../../lib/errors.ts';
+import { bool } from '../../../base/command/flags.ts';
+import { humanSize } from '../../../base/command/human-units.ts';
+import { wrapError } from '../../../base/lib/errors.ts';
+import type { Image } from '../../../kubernetes/cri/runtime.ts';
 import { out } from '../../command.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';
 import { objectFlags, printList, printObjects, shortId, tableFlags } from './common.ts';

@@ -1,8 +1,8 @@
 // crictl's subcommands for pod sandboxes.
 
-import { bool } from '../../../command/flags.ts';
-import { timeAgo } from '../../../command/human-units.ts';
-import type { PodSandboxStatus } from '../../../cri/runtime.ts';
+import { bool } from '../../../base/command/flags.ts';
+import { timeAgo } from '../../../base/command/human-units.ts';
+import type { PodSandboxStatus } from '../../../kubernetes/cri/runtime.ts';
 import { out } from '../../command.ts';
 import type { NodeCommand, NodeContext } from '../node-cli.ts';
 import {

@@ -1,13 +1,13 @@
 // TCP and TLS connections from the page to a server in the cluster.
 
-import { visitorHeader, wrapCookies } from '../../../api/endpoints/visitor.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { openChannelConnection } from '../../../lib/http/channel-connection.ts';
-import { exchangeHttp } from '../../../lib/http/fetch-client.ts';
-import type { Duplex } from '../../../lib/socket.ts';
-import type { ConnectOptions, TlsConnection } from '../../../lib/tls/index.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { openChannelConnection } from '../../../base/lib/http/channel-connection.ts';
+import { exchangeHttp } from '../../../base/lib/http/fetch-client.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import type { ConnectOptions, TlsConnection } from '../../../base/lib/tls/index.ts';
+import { visitorHeader, wrapCookies } from '../../../kubernetes/api/endpoints/visitor.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 
 export type Connect = (signal?: AbortSignal) => Promise<Duplex>;
 
@@ -28,7 +28,7 @@ export async function connectSecurely(
   target: string | Duplex,
   options: ConnectOptions,
 ): Promise<TlsConnection> {
-  const { connectTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
+  const { connectTls } = await loadModule(() => import('../../../base/lib/tls/index.ts'));
   const connection = typeof target === 'string' ? await connectTo(fetch, target, options.signal) : target;
   return connectTls(connection, { alpn: ['http/1.1'], ...options });
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { unwrap, visitorHeader, wrap } from '../../../api/endpoints/visitor.ts';
-import { openTerminal } from '../../../helm/testing/terminal.ts';
-import { runKubectl } from '../../../kubectl/index.ts';
-import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
+import { unwrap, visitorHeader, wrap } from '../../../kubernetes/api/endpoints/visitor.ts';
+import { openTerminal } from '../../../tools/helm/testing/terminal.ts';
+import { runKubectl } from '../../../tools/kubectl/index.ts';
+import { podsTerminal } from '../../../tools/kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 import { runShell } from '../../run-shell.ts';
 

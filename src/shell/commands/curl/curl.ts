@@ -1,15 +1,15 @@
 // curl, for cluster URLs and, where egress is available, the internet.
 
-import { visitorHeader } from '../../../api/endpoints/visitor.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { FileError } from '../../../files/file-system.ts';
-import { waitForControllers } from '../../../kubectl/recent-writes.ts';
-import { chunksOf } from '../../../kubectl/rest/client.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { since } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { statusText } from '../../../lib/http/status-text.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { FileError } from '../../../base/files/file-system.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { since } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { statusText } from '../../../base/lib/http/status-text.ts';
+import { visitorHeader } from '../../../kubernetes/api/endpoints/visitor.ts';
+import { waitForControllers } from '../../../tools/kubectl/recent-writes.ts';
+import { chunksOf } from '../../../tools/kubectl/rest/client.ts';
 import { expandEscapes } from '../../builtins/escapes.ts';
 import { type CommandContext, err, out, type ShellCommand, type ShellIo } from '../../command.ts';
 import { fileWriter } from '../../filesystem.ts';

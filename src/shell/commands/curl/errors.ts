@@ -1,8 +1,8 @@
 // curl's errors, and their translation from the failures of connections.
 
+import { messageOf } from '../../../base/lib/errors.ts';
+import { TlsError } from '../../../base/lib/tls/errors.ts';
 import type { Failure } from '../../../explain/request/model.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { TlsError } from '../../../lib/tls/errors.ts';
 
 type Details = Pick<Failure, 'reason'> & { advice?: string | undefined };
 

@@ -1,10 +1,10 @@
 // curl's HTTPS requests to servers in the cluster.
 
-import { fakeCertificate } from '../../../api/support/ingress-certificate.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { validationDates } from '../../../lib/async/date-steps.ts';
-import { TlsError } from '../../../lib/tls/errors.ts';
-import type { KeyPair, TlsConnection } from '../../../lib/tls/index.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { TlsError } from '../../../base/lib/tls/errors.ts';
+import type { KeyPair, TlsConnection } from '../../../base/lib/tls/index.ts';
+import { fakeCertificate } from '../../../kubernetes/api/support/ingress-certificate.ts';
 import { type CommandContext, err } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { type BufferedRequest, connectSecurely, sendOver } from './connection.ts';
@@ -36,7 +36,7 @@ async function readKeyPair({ cert, key = cert }: Request['tls'], run: CommandCon
       new CurlError(exitCodes.badClientCertificate, `unable to set private key file: '${key}' type PEM`),
     ),
   };
-  const { keyPairError } = await loadModule(() => import('../../../lib/tls/index.ts'));
+  const { keyPairError } = await loadModule(() => import('../../../base/lib/tls/index.ts'));
   const error = keyPairError(pair);
   if (error)
     throw new CurlError(exitCodes.badClientCertificate, `could not load PEM client certificate from ${cert}: ${error}`);
@@ -47,7 +47,7 @@ async function readKeyPair({ cert, key = cert }: Request['tls'], run: CommandCon
 export async function addCertificateProof(headers: Headers, url: URL, { tls }: Request, run: CommandContext) {
   const pair = url.protocol === 'https:' && !headers.has('authorization') && (await readKeyPair(tls, run));
   if (!pair) return;
-  const { proofOf } = await loadModule(() => import('../../../controllers/certificates/client-proof.ts'));
+  const { proofOf } = await loadModule(() => import('../../../kubernetes/controllers/certificates/client-proof.ts'));
   headers.set('authorization', `Bearer ${await proofOf(pair.cert, pair.key)}`);
 }
 

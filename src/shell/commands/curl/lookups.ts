@@ -1,8 +1,8 @@
 // The lists from which a URL's host is resolved. They stand in for DNS records and load balancers, which in a real
 // cluster outlive the control plane, so the last known list is used while the API server does not respond.
 
+import { timeoutSignal } from '../../../base/env/clock.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
 import type { ShellIo } from '../../command.ts';
 
 const timeoutMs = 5000;

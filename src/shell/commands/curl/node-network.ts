@@ -1,10 +1,10 @@
 // Connections through a Linux or Docker node's network stack, so that kube-proxy's rules apply and no API server is
 // involved.
 
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { allNodes } from '../../../cluster/config/config.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { ShellIo } from '../../command.ts';
 import type { Connect } from './connection.ts';
 import { CurlError, connectFailure } from './errors.ts';

@@ -1,20 +1,20 @@
 // Routes the requests that curl sends on a node to loopback and node addresses. They need no API server.
 
-import type { Service } from '../../../api/generated/types.ts';
-import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { validationDates } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { type FetchTarget, serveFetch } from '../../../base/lib/http/fetch-server.ts';
+import { textResponse } from '../../../base/lib/http/http-link.ts';
+import { socketPair } from '../../../base/lib/memory-socket.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
+import type { AcceptOptions } from '../../../base/lib/tls/index.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
 import { etcdListener, memberAt, withNodeAddresses } from '../../../cluster/static-control-plane/etcd-listener.ts';
-import { socketPair } from '../../../cri/hollow/hosted/socket.ts';
-import { lookUpHost } from '../../../cri/pod-files.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { validationDates } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { type FetchTarget, serveFetch } from '../../../lib/http/fetch-server.ts';
-import { textResponse } from '../../../lib/http/http-link.ts';
-import type { Duplex } from '../../../lib/socket.ts';
-import type { AcceptOptions } from '../../../lib/tls/index.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import { serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import { lookUpHost } from '../../../kubernetes/cri/pod-files.ts';
 import type { ShellIo } from '../../command.ts';
 import { connectFailure } from './errors.ts';
 import { Lookups } from './lookups.ts';
@@ -29,7 +29,7 @@ async function connectInMemory(clock: Clock, handler: FetchTarget, tls?: AcceptO
   const [client, server] = socketPair();
   let secured: Duplex | Promise<Duplex> = server;
   if (tls) {
-    const { acceptTls } = await loadModule(() => import('../../../lib/tls/index.ts'));
+    const { acceptTls } = await loadModule(() => import('../../../base/lib/tls/index.ts'));
     secured = acceptTls(server, tls);
   }
   Promise.resolve(secured).then(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { slowStartCondition } from '../../../api/slow-start.ts';
+import { slowStartCondition } from '../../../kubernetes/api/slow-start.ts';
 import { whyNotListening } from './not-listening.ts';
 import type { Route, RoutingContext } from './routing.ts';
 

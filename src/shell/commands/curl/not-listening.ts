@@ -1,10 +1,10 @@
 // Says why a container or a pod accepted no connection, where that is known without sending a request to it.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { matches } from '../../../api/selection/requirement.ts';
-import { isStartingSlowly } from '../../../api/slow-start.ts';
-import { loadModule } from '../../../env/load-module.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
 import { startingSlowly } from '../../../explain/diagnose/pods/slowness.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { matches } from '../../../kubernetes/api/selection/requirement.ts';
+import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
 import { mayHaveContainers } from './node-network.ts';
 import type { Peer, Route, RoutingContext } from './routing.ts';
 
@@ -26,7 +26,7 @@ export async function whyNotListening(
   // The container may have been removed meanwhile.
   if (route.container) return route.container.explainRefusal(signal).catch(() => undefined);
   if (route.unusedPort && mayHaveContainers(io)) {
-    const { unusedPortHint } = await loadModule(() => import('../../../docker/refusal-hints.ts'));
+    const { unusedPortHint } = await loadModule(() => import('../../../tools/docker/refusal-hints.ts'));
     // This terminal may have no daemon.
     return unusedPortHint({ ...io, signal }, route.unusedPort).catch(() => undefined);
   }

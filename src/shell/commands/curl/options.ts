@@ -1,7 +1,7 @@
 // Parses curl's command line.
 
-import { type FlagSpec, flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
+import { type FlagSpec, flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
 import { type CommandContext, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { decodeInput } from '../../interpreter/raw-bytes.ts';

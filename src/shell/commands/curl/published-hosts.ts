@@ -1,8 +1,8 @@
 // The host names that add-ons serve. The terminal and the preview resolve them as if DNS records existed.
 
-import type { ObjectMeta, Service } from '../../../api/generated/types.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import type { ObjectMeta, Service } from '../../../kubernetes/api/generated/types.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 import { hostPublishers } from '../../addons/registry.ts';
 
 export interface PublishedHost {

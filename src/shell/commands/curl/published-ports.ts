@@ -1,7 +1,7 @@
 // The ports of Services and pods that Docker nodes publish on the computer's loopback.
 
+import { timeoutSignal } from '../../../base/env/clock.ts';
 import type { PublishedServicePort } from '../../../cluster/processes/docker/port-publisher.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
 import type { ShellIo } from '../../command.ts';
 import { nodesOf } from './node-network.ts';
 

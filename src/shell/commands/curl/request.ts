@@ -1,7 +1,7 @@
 // Sends one request to a server in the cluster, with the caller's Host header, credentials and cookies.
 
-import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../../api/endpoints/visitor.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
+import { unwrap, visitorHeader, wrap, wrappedHeaders } from '../../../kubernetes/api/endpoints/visitor.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 
 /** `path` is the API server's proxy path that leads to `url`. */
 export function sendRequest(fetch: KubectlIo['fetch'], path: string, url: URL, init: RequestInit): Promise<Response> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Service } from '../../../api/generated/types.ts';
-import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import { createKubeconfig } from '../../../tools/kubectl/kubeconfig.ts';
 import { sitesOf } from '../../../ui/preview/sites.ts';
 import { listerOf, publishedHosts } from './published-hosts.ts';
 import { routeTo } from './routing.ts';

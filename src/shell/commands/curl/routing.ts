@@ -1,18 +1,25 @@
 // Routes a URL to the API server, a Service, a node port, a pod, a container, an Ingress, an add-on's host, a forwarded
 // port or the internet. Workloads are reached through a node's network or, on hollow nodes, the API server's proxy.
 
-import { afterTlsPort } from '../../../api/endpoints/visitor.ts';
-import type { EndpointSlice, Ingress, IngressBackend, Node, Pod, Service } from '../../../api/generated/types.ts';
-import { isEmulatedNode, isHollowNode } from '../../../api/helpers/emulated-node.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { serviceOnLocalhost } from '../../../api/localhost-service.ts';
-import { containsCidr } from '../../../api/util/ip.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import type { SocketAddress } from '../../../base/lib/socket.ts';
+import { wildcardDnsAddress } from '../../../base/lib/wildcard-dns.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import type { ContainerPort, LocalPort } from '../../../kubectl/io.ts';
-import type { SocketAddress } from '../../../lib/socket.ts';
-import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
+import { afterTlsPort } from '../../../kubernetes/api/endpoints/visitor.ts';
+import type {
+  EndpointSlice,
+  Ingress,
+  IngressBackend,
+  Node,
+  Pod,
+  Service,
+} from '../../../kubernetes/api/generated/types.ts';
+import { isEmulatedNode, isHollowNode } from '../../../kubernetes/api/helpers/emulated-node.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
+import { containsCidr } from '../../../kubernetes/api/util/ip.ts';
+import type { ContainerPort, LocalPort } from '../../../tools/kubectl/io.ts';
 import { hostPublishers, ingressController } from '../../addons/registry.ts';
 import type { ShellIo } from '../../command.ts';
 import type { Connect } from './connection.ts';
@@ -200,7 +207,7 @@ function mayDialUnlisted(address: string, { cluster }: RoutingContext): boolean 
 /** As on a Linux host, the terminal reaches the containers on Docker's bridges. */
 async function findContainer(address: string, port: number, io: RoutingContext): Promise<ContainerPort | undefined> {
   if (address.startsWith('10.') || !mayHaveContainers(io)) return undefined;
-  const { containerPortAt } = await loadModule(() => import('../../../docker/container-ports.ts'));
+  const { containerPortAt } = await loadModule(() => import('../../../tools/docker/container-ports.ts'));
   return containerPortAt(io, address, port);
 }
 

@@ -1,7 +1,7 @@
 // The URLs of a command line: telling them from the values of unknown options, and expanding curl's globs.
 
-import type { FlagSpec } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
+import type { FlagSpec } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
 import { CurlError } from './errors.ts';
 
 const malformedUrl = 3;

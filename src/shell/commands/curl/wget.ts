@@ -1,9 +1,9 @@
 // wget, implemented as calls of curl.
 
-import { Flags, flagList } from '../../../command/flags.ts';
-import { sleep } from '../../../env/clock.ts';
-import { concat } from '../../../lib/encoding/bytes.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { Flags, flagList } from '../../../base/command/flags.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { concat } from '../../../base/lib/encoding/bytes.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty, warnIgnored } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { describeFailure } from '../why/failed-commands.ts';

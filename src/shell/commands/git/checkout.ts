@@ -1,8 +1,8 @@
 // Writes a downloaded repository, completely or not at all.
 
-import { dirname } from '../../../files/path.ts';
-import type { ShellFiles } from '../../../files/shell-files.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { dirname } from '../../../base/files/path.ts';
+import type { ShellFiles } from '../../../base/files/shell-files.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { Entry } from './download.ts';
 
 const gitMode = { symlink: '120000', executable: '100755' };

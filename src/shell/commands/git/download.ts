@@ -1,11 +1,11 @@
 // Downloads a GitHub repository into memory: one API request lists it, and the files come as raw content.
 
-import { sleep } from '../../../env/clock.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
-import { readLimited } from '../../../lib/buffer-limit.ts';
-import { formatSize } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { DownloadError } from '../../../lib/http/download-error.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { readLimited } from '../../../base/lib/buffer-limit.ts';
+import { formatSize } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { DownloadError } from '../../../base/lib/http/download-error.ts';
 import {
   type GitHubTree,
   gitHubRateLimit,
@@ -13,7 +13,7 @@ import {
   rawContentUrl,
   treeUrl,
   withRetryAfter,
-} from '../../../lib/http/github.ts';
+} from '../../../base/lib/http/github.ts';
 import type { ShellIo } from '../../command.ts';
 
 const maxFiles = 5000;

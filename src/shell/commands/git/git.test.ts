@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { FileTree } from '../../../files/file-tree.ts';
-import { home, pathOf } from '../../../files/path.ts';
-import { shellFilesOf } from '../../../files/shell-files.ts';
-import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { home, pathOf } from '../../../base/files/path.ts';
+import { shellFilesOf } from '../../../base/files/shell-files.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { podsTerminal } from '../../../tools/kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 
 const url = 'https://github.com/acme/shop';

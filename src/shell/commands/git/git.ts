@@ -1,12 +1,12 @@
 // `git clone` for public GitHub repositories. Browsers cannot use git's protocol, so a clone has files but no history.
 
-import { findCall } from '../../../command/call.ts';
-import { PlainError } from '../../../command/errors.ts';
-import { bool, type Flags, flagList, text } from '../../../command/flags.ts';
-import { type CommandNode, suggestions } from '../../../command/tree.ts';
-import { formatSize } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { manualUrl } from '../../../lib/manual.ts';
+import { findCall } from '../../../base/command/call.ts';
+import { PlainError } from '../../../base/command/errors.ts';
+import { bool, type Flags, flagList, text } from '../../../base/command/flags.ts';
+import { type CommandNode, suggestions } from '../../../base/command/tree.ts';
+import { formatSize } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { manualUrl } from '../../../base/lib/manual.ts';
 import type { ShellIo } from '../../command.ts';
 import { clientCommand } from '../cluster-cli.ts';
 import { checkDestination, checkOut } from './checkout.ts';

@@ -1,12 +1,12 @@
 // hey: an HTTP load generator for URLs in the cluster, with the flags and report of github.com/rakyll/hey.
 
-import { goSyntax, UsageError } from '../../../command/go-flags.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
-import { sendPaced } from '../../../lib/http/load.ts';
+import { goSyntax, UsageError } from '../../../base/command/go-flags.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
+import { sendPaced } from '../../../base/lib/http/load.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { readOperand } from '../operands.ts';
 import { heyFlags, type Options, parseOptions, usage } from './options.ts';

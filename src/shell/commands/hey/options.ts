@@ -1,11 +1,11 @@
 // hey's command line.
 
-import { flagList } from '../../../command/flags.ts';
-import { parseGoFlags, parseNumber, UsageError } from '../../../command/go-flags.ts';
-import { base64OfBytes } from '../../../lib/encoding/base64.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { parseDuration } from '../../../lib/go-duration.ts';
-import { HttpHeaders } from '../../../lib/http/message.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { parseGoFlags, parseNumber, UsageError } from '../../../base/command/go-flags.ts';
+import { base64OfBytes } from '../../../base/lib/encoding/base64.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { parseDuration } from '../../../base/lib/go-duration.ts';
+import { HttpHeaders } from '../../../base/lib/http/message.ts';
 
 const maxWorkers = 1000;
 const headerLine = /^(?<name>[\w-]+):\s*(?<value>.+)/;

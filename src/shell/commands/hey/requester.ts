@@ -1,12 +1,12 @@
 // One of hey's workers: sends a request at a time over its own connection, and times the phases.
 
-import { type Clock, timeoutSignal } from '../../../env/clock.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { discard, forEachChunk, isStream } from '../../../lib/http/body.ts';
-import { HttpClient, ResetError } from '../../../lib/http/client.ts';
-import { HttpHeaders, type HttpResponse } from '../../../lib/http/message.ts';
-import type { Result } from '../../../lib/result.ts';
-import type { Duplex } from '../../../lib/socket.ts';
+import { type Clock, timeoutSignal } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { discard, forEachChunk, isStream } from '../../../base/lib/http/body.ts';
+import { HttpClient, ResetError } from '../../../base/lib/http/client.ts';
+import { HttpHeaders, type HttpResponse } from '../../../base/lib/http/message.ts';
+import type { Result } from '../../../base/lib/result.ts';
+import type { Duplex } from '../../../base/lib/socket.ts';
 import type { Options } from './options.ts';
 import type { Sample } from './report.ts';
 import type { Targets } from './targets.ts';

@@ -1,7 +1,7 @@
 // Connects hey to URLs in the cluster, by curl's routes.
 
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { channelStreamType } from '../../../lib/http/channel-stream.ts';
+import { channelStreamType } from '../../../base/lib/http/channel-stream.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 import { type Connect, connectSecurely, connectTo } from '../curl/connection.ts';
 import { CurlError } from '../curl/errors.ts';
 import { portOf } from '../curl/overrides.ts';

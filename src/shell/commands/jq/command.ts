@@ -1,9 +1,9 @@
 // The jq command. jq (evaluate.ts) cannot access the shell's files, so they are passed as input and arguments.
 
-import { flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
-import type { Json } from '../../../env/env.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
+import type { Json } from '../../../base/env/env.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
 import { err, out, type ShellCommand } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { runJq } from './worker-client.ts';

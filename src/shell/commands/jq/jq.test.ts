@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
-import { TextFiles } from '../../../files/testing/text-files.ts';
-import { createKubeconfig } from '../../../kubectl/index.ts';
+import { TextFiles } from '../../../base/files/testing/text-files.ts';
+import { createKubeconfig } from '../../../tools/kubectl/index.ts';
 import { openShell } from '../../index.ts';
 
 const files = new TextFiles();

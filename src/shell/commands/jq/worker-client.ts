@@ -1,7 +1,7 @@
 // Runs jq in a worker that Ctrl-C terminates, so an infinite filter cannot block the page. Under Node.js it runs in the
 // calling thread.
 
-import { retainWorker } from '../../../env/worker/retain-worker.ts';
+import { retainWorker } from '../../../base/env/worker/retain-worker.ts';
 import type { JqRequest, JqResult } from './evaluate.ts';
 
 /** Workers that have finished a request and can be reused. */

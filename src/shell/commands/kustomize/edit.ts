@@ -2,16 +2,16 @@
 // comments.
 
 import { Document, isMap, isSeq, type YAMLSeq } from 'yaml';
-import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
-import { bool, strings, text } from '../../../command/flags.ts';
-import type { Command } from '../../../kubectl/cli/command.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import { findKustomization } from '../../../kubectl/kustomize/kustomization.ts';
-import { expandGlob } from '../../../kubectl/resource/glob.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { plainLines } from '../../../lib/encoding/text.ts';
-import { requireUnicode } from '../../../lib/encoding/unicode.ts';
-import { matchesGlob } from '../../../lib/glob.ts';
+import { bool, strings, text } from '../../../base/command/flags.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
+import { requireUnicode } from '../../../base/lib/encoding/unicode.ts';
+import { matchesGlob } from '../../../base/lib/glob.ts';
+import { parseAllDocuments } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import type { Command } from '../../../tools/kubectl/cli/command.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
+import { findKustomization } from '../../../tools/kubectl/kustomize/kustomization.ts';
+import { expandGlob } from '../../../tools/kubectl/resource/glob.ts';
 
 type Change = (document: Document, args: string[], io: KubectlIo) => void | Promise<void>;
 

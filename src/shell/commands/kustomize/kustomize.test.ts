@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { TextFiles } from '../../../files/testing/text-files.ts';
-import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
+import { TextFiles } from '../../../base/files/testing/text-files.ts';
+import { podsTerminal } from '../../../tools/kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 
 const files = new TextFiles();

@@ -1,7 +1,7 @@
 // The standalone `kustomize`. It builds with the same code as `kubectl kustomize`.
 
-import { command as build } from '../../../kubectl/commands/kustomize.ts';
-import { kustomizeVersion } from '../../../kubectl/commands/version.ts';
+import { command as build } from '../../../tools/kubectl/commands/kustomize.ts';
+import { kustomizeVersion } from '../../../tools/kubectl/commands/version.ts';
 import { type CommandTree, treeCommand } from '../command-tree.ts';
 import { create, edit } from './edit.ts';
 

@@ -1,6 +1,6 @@
 // What `openssl x509` prints about a certificate.
 
-import '../../../lib/reflect-metadata.ts';
+import '../../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 
 const utcString = /^\w+, (?<day>\d+) (?<month>\w+) (?<year>\d+) (?<time>[\d:]+)/;

@@ -1,6 +1,6 @@
 // OpenSSL's configuration files, and the X.509 extensions that they and -addext describe.
 
-import '../../../lib/reflect-metadata.ts';
+import '../../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
 
 type Section = Map<string, string>;

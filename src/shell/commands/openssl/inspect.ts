@@ -1,10 +1,10 @@
 // `openssl verify`, `dgst` and `pkey`.
 
-import { isNotYetValid, type ValidationDates, validationDates } from '../../../lib/async/date-steps.ts';
-import '../../../lib/reflect-metadata.ts';
+import { isNotYetValid, type ValidationDates, validationDates } from '../../../base/lib/async/date-steps.ts';
+import '../../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
-import { withCrypto } from '../../../env/crypto.ts';
-import { hexOf } from '../../../lib/encoding/bytes.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { hexOf } from '../../../base/lib/encoding/bytes.ts';
 import { type CommandContext, err, out } from '../../command.ts';
 import { readKeys } from './keys.ts';
 import { bytesOf, type Options, rejectUnknown, textOf, write } from './options.ts';

@@ -1,7 +1,7 @@
 // Generates and reads RSA and P-256 keys, in PKCS #8.
 
-import { withCrypto } from '../../../env/crypto.ts';
-import { base64OfBytes, bytesOfBase64 } from '../../../lib/encoding/base64.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { base64OfBytes, bytesOfBase64 } from '../../../base/lib/encoding/base64.ts';
 import type { CommandContext } from '../../command.ts';
 import { textOf } from './options.ts';
 

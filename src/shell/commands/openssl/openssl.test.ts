@@ -1,7 +1,7 @@
 import { createHash, createPublicKey, X509Certificate } from 'node:crypto';
 import { beforeAll, expect, test } from 'vitest';
-import { TextFiles } from '../../../files/testing/text-files.ts';
-import { podsTerminal } from '../../../kubectl/testing/pods-server.ts';
+import { TextFiles } from '../../../base/files/testing/text-files.ts';
+import { podsTerminal } from '../../../tools/kubectl/testing/pods-server.ts';
 import { openShell } from '../../index.ts';
 
 const files = new TextFiles();

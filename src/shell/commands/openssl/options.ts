@@ -1,8 +1,8 @@
 // openssl's options, and the files that they name.
 
-import { flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { type CommandContext, out } from '../../command.ts';
 import { filesIn, fileWriter } from '../../filesystem.ts';
 

@@ -1,9 +1,9 @@
 // Signs the certificates of `openssl req -x509` and `openssl x509 -req`.
 
-import '../../../lib/reflect-metadata.ts';
+import '../../../base/lib/reflect-metadata.ts';
 import * as x509 from '@peculiar/x509';
-import { withCrypto } from '../../../env/crypto.ts';
-import { sameBytes } from '../../../lib/encoding/bytes.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { sameBytes } from '../../../base/lib/encoding/bytes.ts';
 
 const dayMs = 86_400_000;
 

@@ -1,8 +1,8 @@
 // A connection to a node: the environment in which the shell's interpreter runs as root on that node.
 
+import { loadModule } from '../../../base/env/load-module.ts';
 import { allNodes } from '../../../cluster/config/config.ts';
 import { connectNode, type NodeClient } from '../../../cluster/node-client.ts';
-import { loadModule } from '../../../env/load-module.ts';
 import type { ShellIo } from '../../command.ts';
 import { nodeFileSystem } from './node-file-system.ts';
 import { SshError } from './options.ts';
@@ -59,7 +59,7 @@ export async function whileConnected<T>(
   const signal = io.signal ? AbortSignal.any([io.signal, lost.signal]) : lost.signal;
   try {
     const installedVersion: ShellIo['installedVersion'] = async (name) => {
-      const versions = await loadModule(() => import('../../../kubeadm/files/versions.ts'));
+      const versions = await loadModule(() => import('../../../cluster/kubeadm-files/versions.ts'));
       return versions.installedVersion(node.files, io.cluster!.config, name);
     };
     const result = await work({ ...io, node, signal, files: nodeFileSystem(node), installedVersion });

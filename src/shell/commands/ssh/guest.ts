@@ -1,9 +1,9 @@
 // Runs a program in a Linux node's guest, with the shell's streams, directory and environment.
 
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
-import { chunksOf } from '../../../cri/wire/processes.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { chunksOf } from '../../../kubernetes/cri/wire/processes.ts';
 import { type CommandContext, err, keepErrorOutput, stdoutIsTty } from '../../command.ts';
 
 const notFound = 127;

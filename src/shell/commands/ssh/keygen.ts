@@ -1,10 +1,10 @@
 // ssh-keygen, for RSA keys without a passphrase. Logins need no key, but set-up scripts and Secrets do.
 
-import { flagList } from '../../../command/flags.ts';
-import { withCrypto } from '../../../env/crypto.ts';
-import { dirname } from '../../../files/path.ts';
-import { base64OfBytes, bytesOfBase64Url } from '../../../lib/encoding/base64.ts';
-import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { withCrypto } from '../../../base/env/crypto.ts';
+import { dirname } from '../../../base/files/path.ts';
+import { base64OfBytes, bytesOfBase64Url } from '../../../base/lib/encoding/base64.ts';
+import { concat, toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { out, type ShellCommand } from '../../command.ts';
 import { filesIn, fileWriter } from '../../filesystem.ts';
 import { makeKeys, rsa } from '../openssl/keys.ts';

@@ -1,8 +1,8 @@
 // The kubeconfig that API clients use on a node of a kubeadm-style cluster.
 
+import { PlainError } from '../../../base/command/errors.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
-import { PlainError } from '../../../command/errors.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 import type { CommandContext } from '../../command.ts';
 
 const urlWithPort = /^https?:\/\/(?<address>[^/]+:(?<port>\d+))/;

@@ -1,11 +1,11 @@
 // Decides what runs a command on a node: the Linux guest, a node-specific version, or the terminal's own command.
 
+import { Flags, flagList } from '../../../base/command/flags.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { absolute, basename } from '../../../base/files/path.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import { execError, findExecutable } from '../../../cluster/systemd/executables.ts';
-import { Flags, flagList } from '../../../command/flags.ts';
-import { loadModule } from '../../../env/load-module.ts';
-import { absolute, basename } from '../../../files/path.ts';
-import { textOf } from '../../../kubectl/resource/data-sources.ts';
+import { textOf } from '../../../tools/kubectl/resource/data-sources.ts';
 import { type CommandContext, err, out, type ShellCommand, warnIgnored } from '../../command.ts';
 import { editor, pageEditors } from '../editors.ts';
 import { parseWrapper } from '../wrapper-flags.ts';

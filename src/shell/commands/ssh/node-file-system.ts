@@ -2,13 +2,13 @@
 // Unlike in a FileTree, ".." is resolved lexically, a write is durable at once, `readdir` describes a link by its
 // target, and `ino` is 0. A hollow node has no links, and keeps only the time of the last write.
 
+import { FileError, type Stats } from '../../../base/files/file-system.ts';
+import { absolute, dirname } from '../../../base/files/path.ts';
+import { type AsyncFileSystem, inFolder, type ShellFiles } from '../../../base/files/shell-files.ts';
+import { concat, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
-import { type FileInfo, isWithin } from '../../../cri/node-files.ts';
-import { FileError, type Stats } from '../../../files/file-system.ts';
-import { absolute, dirname } from '../../../files/path.ts';
-import { type AsyncFileSystem, inFolder, type ShellFiles } from '../../../files/shell-files.ts';
-import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { type FileInfo, isWithin } from '../../../kubernetes/cri/node-files.ts';
 
 type MetadataCalls = Pick<
   AsyncFileSystem,

@@ -1,8 +1,8 @@
 // The command lines of ssh and scp.
 
-import { type FlagSpec, Flags } from '../../../command/flags.ts';
-import type { FlagError } from '../../../command/scan.ts';
-import { type CommandNode, nameOfCommand } from '../../../command/tree.ts';
+import { type FlagSpec, Flags } from '../../../base/command/flags.ts';
+import type { FlagError } from '../../../base/command/scan.ts';
+import { type CommandNode, nameOfCommand } from '../../../base/command/tree.ts';
 
 const sshUrl = /^ssh:\/\/(?<address>[^:]+)(?::(?<port>\d+))?$/;
 

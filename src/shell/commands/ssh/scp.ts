@@ -1,10 +1,10 @@
 // scp: copies files between the terminal and nodes, or between nodes.
 
-import { flagList } from '../../../command/flags.ts';
-import { absolute, basename, dirname } from '../../../files/path.ts';
-import type { ShellFiles } from '../../../files/shell-files.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { interruptedExitCode } from '../../../lib/exit-codes.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { absolute, basename, dirname } from '../../../base/files/path.ts';
+import type { ShellFiles } from '../../../base/files/shell-files.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { interruptedExitCode } from '../../../base/lib/exit-codes.ts';
 import { type CommandContext, err, out, type ShellCommand, stdoutIsTty } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { glob } from '../../interpreter/glob.ts';

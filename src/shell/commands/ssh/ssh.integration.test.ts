@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
 import { openTerminal } from '../../../../test/integration/support/terminal.ts';
 import { tierNodes } from '../../../../test/integration/support/tier.ts';
+import { ScaledClock } from '../../../base/env/scaled-clock.ts';
 import { consoleTokenHeader } from '../../../cluster/config/plan.ts';
-import { ScaledClock } from '../../../env/scaled-clock.ts';
 import { upload } from '../../../lessons/killercoda/scripts.ts';
 
 let lab: AddonCluster;

@@ -1,8 +1,8 @@
 // ssh: runs a command or a script from standard input on a node, or starts an interactive session there.
 
+import { flagList } from '../../../base/command/flags.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
-import { flagList } from '../../../command/flags.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { runUntilExit } from '../../interpreter/exit.ts';
 import { Input } from '../../interpreter/streams.ts';

@@ -1,10 +1,10 @@
 // `journalctl`: filters, prints and follows a node's journal.
 
-import { matches } from '../../../api/cel/regexp.ts';
+import { array, bool, text } from '../../../base/command/flags.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { matchesGlob } from '../../../base/lib/glob.ts';
 import { formatEntry, identifierOf, type JournalEntry } from '../../../cluster/systemd/journal.ts';
-import { array, bool, text } from '../../../command/flags.ts';
-import { sleep } from '../../../env/clock.ts';
-import { matchesGlob } from '../../../lib/glob.ts';
+import { matches } from '../../../kubernetes/api/cel/regexp.ts';
 import { out } from '../../command.ts';
 import { callUnits, type NodeContext, nodeCli } from '../node-cli.ts';
 

@@ -1,11 +1,11 @@
 // The units and the control plane run beside the guest. These commands show them where learners look for them.
 
+import { bool } from '../../../base/command/flags.ts';
 import { components } from '../../../cluster/config/config.ts';
+import { installedVersion } from '../../../cluster/kubeadm-files/versions.ts';
 import type { NodeClient } from '../../../cluster/node-client.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
-import { bool } from '../../../command/flags.ts';
-import type { ContainerConfig } from '../../../cri/runtime.ts';
-import { installedVersion } from '../../../kubeadm/files/versions.ts';
+import type { ContainerConfig } from '../../../kubernetes/cri/runtime.ts';
 import { type CommandContext, capture, out, type ShellCommand } from '../../command.ts';
 import { callUnits, nodeCli } from '../node-cli.ts';
 

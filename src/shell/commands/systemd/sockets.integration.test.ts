@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
-import { skipIf } from '../../../lib/testing/skip.ts';
-import { noImage } from '../../../machine/testing/image.ts';
+import { skipIf } from '../../../base/lib/testing/skip.ts';
+import { noImage } from '../../../nodes/machine/testing/image.ts';
 
 skipIf(noImage).describe("a node's sockets", { timeout: 120_000 }, () => {
   let cluster: AddonCluster;

@@ -1,7 +1,7 @@
 // The output of `systemctl status` and `systemctl show`.
 
+import { basename, dirname } from '../../../base/files/path.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
-import { basename, dirname } from '../../../files/path.ts';
 
 const activeStates = { running: 'active', dead: 'inactive', 'auto-restart': 'activating', failed: 'failed' };
 const symbols = { running: '●', dead: '○', 'auto-restart': '●', failed: '×' };

@@ -1,13 +1,13 @@
 // `systemctl` and `service`, for kubelet.service and containerd.service.
 
+import { bool, int, strings } from '../../../base/command/flags.ts';
+import { formatTable } from '../../../base/command/tabwriter.ts';
+import { wrapError } from '../../../base/lib/errors.ts';
+import { manualUrl } from '../../../base/lib/manual.ts';
 import { formatEntry, type JournalEntry } from '../../../cluster/systemd/journal.ts';
 import type { UnitStatus } from '../../../cluster/systemd/manager.ts';
 import { adminUnitDirectory, wantsLink } from '../../../cluster/systemd/unit-file.ts';
-import { bool, int, strings } from '../../../command/flags.ts';
-import { formatTable } from '../../../command/tabwriter.ts';
-import { readTextFile } from '../../../cri/node-files.ts';
-import { wrapError } from '../../../lib/errors.ts';
-import { manualUrl } from '../../../lib/manual.ts';
+import { readTextFile } from '../../../kubernetes/cri/node-files.ts';
 import { err, out, type ShellCommand } from '../../command.ts';
 import { callUnits, type NodeCommand, type NodeContext, nodeCli } from '../node-cli.ts';
 import { power } from '../ssh/power.ts';

@@ -3,9 +3,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
 import { needsLinux, tierNodes } from '../../../../test/integration/support/tier.ts';
-import type { Node } from '../../../api/generated/types.ts';
-import { quantityMilliValue, quantityValue } from '../../../api/quantity.ts';
-import { skipIf } from '../../../lib/testing/skip.ts';
+import { skipIf } from '../../../base/lib/testing/skip.ts';
+import type { Node } from '../../../kubernetes/api/generated/types.ts';
+import { quantityMilliValue, quantityValue } from '../../../kubernetes/api/quantity.ts';
 
 const config = '/var/lib/kubelet/config.yaml';
 const kubeconfig = '/etc/kubernetes/kubelet.conf';

@@ -1,8 +1,8 @@
 // Recovers the request of a curl or wget command that ran in a container.
 
-import { flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
-import { commandsOf, wordsOf } from '../../../lib/shell-commands.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
+import { commandsOf, wordsOf } from '../../../base/lib/shell-commands.ts';
 import { curlFlags } from '../curl/options.ts';
 
 export interface ClientCommand {

@@ -1,12 +1,12 @@
 // Explains a failed command that is not a request: by the objects that it names, or else with its error output.
 
+import { messageOf } from '../../../base/lib/errors.ts';
 import { conclude, onlyOutput } from '../../../explain/causes/render.ts';
 import { diagnoseControlPlane } from '../../../explain/diagnose/control-plane.ts';
 import { abbreviate } from '../../../explain/request/abbreviate.ts';
 import { findExplained } from '../../../explain/request/explained-error.ts';
 import type { Step } from '../../../explain/request/model.ts';
 import { explainObjects } from '../../../explain/request/named-objects.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { CommandContext } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { unsupportedReason } from '../unsupported.ts';

@@ -1,8 +1,8 @@
 // What the report on a failed command shows of its input: its arguments, and the files that they name.
 
+import { basename } from '../../../base/files/path.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import type { Part } from '../../../explain/report/part.ts';
-import { basename } from '../../../files/path.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
 import type { Invocation } from './explained-request.ts';
 import { flagsIn } from './kubectl-flags.ts';
 

@@ -1,9 +1,7 @@
 // What the report of `why` shows about a container outside Kubernetes. The report redacts and truncates it.
 
-import { describeContainer } from '../../../docker/commands/inspect.ts';
-import { dockerfileOf } from '../../../docker/dockerfiles.ts';
-import { type ContainerRecord, isTerminalMount, stateOf } from '../../../dockerd/api.ts';
-import { pollingEnvironment } from '../../../dockerd/container-config.ts';
+import { dirname, joinPath } from '../../../base/files/path.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { peersOf } from '../../../explain/docker/connections.ts';
 import { findContainer, findRemoved } from '../../../explain/docker/find.ts';
 import type { ComposeService, DockerReader } from '../../../explain/docker/reader.ts';
@@ -12,8 +10,10 @@ import type { ObjectKey } from '../../../explain/explanation.ts';
 import { isSecretMount } from '../../../explain/masking/settings.ts';
 import { type Source, shortListing } from '../../../explain/report/part.ts';
 import { imageSources } from '../../../explain/report/pods.ts';
-import { dirname, joinPath } from '../../../files/path.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { type ContainerRecord, isTerminalMount, stateOf } from '../../../nodes/dockerd/api.ts';
+import { pollingEnvironment } from '../../../nodes/dockerd/container-config.ts';
+import { describeContainer } from '../../../tools/docker/commands/inspect.ts';
+import { dockerfileOf } from '../../../tools/docker/dockerfiles.ts';
 import type { CommandContext } from '../../command.ts';
 import { liveDockerReader } from './docker-reader.ts';
 

@@ -3,8 +3,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AddonCluster, startAddonCluster } from '../../../../test/integration/support/index.ts';
-import { skipIf } from '../../../lib/testing/skip.ts';
-import { noImage } from '../../../machine/testing/image.ts';
+import { skipIf } from '../../../base/lib/testing/skip.ts';
+import { noImage } from '../../../nodes/machine/testing/image.ts';
 
 const composeFile = `services:
   web:

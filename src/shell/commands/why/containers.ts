@@ -1,9 +1,6 @@
 // `why` for containers outside Kubernetes: by name, behind a request, or after a failed docker command.
 
-import type { Service } from '../../../api/generated/types.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
-import { isOneOff, labelOf, serviceOf } from '../../../compose/labels.ts';
-import type { ContainerRecord } from '../../../dockerd/api.ts';
 import type { KubeObject } from '../../../explain/cluster-reader.ts';
 import { explainDockerCommand } from '../../../explain/docker/command-failure.ts';
 import { explainDockerContainer, explainMissingService } from '../../../explain/docker/diagnose.ts';
@@ -17,6 +14,9 @@ import { withoutCredentials } from '../../../explain/masking/redact.ts';
 import { dockerSettings } from '../../../explain/masking/settings.ts';
 import type { Analysis, Exchange } from '../../../explain/request/model.ts';
 import { didYouMean } from '../../../explain/request/request-causes.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import type { ContainerRecord } from '../../../nodes/dockerd/api.ts';
+import { isOneOff, labelOf, serviceOf } from '../../../tools/compose/labels.ts';
 import type { CommandContext } from '../../command.ts';
 import type { Route } from '../curl/routing.ts';
 import { type LiveDockerReader, liveDockerReader, type ProjectLocation } from './docker-reader.ts';

@@ -1,19 +1,19 @@
 // The terminal's Docker daemon, files and Compose projects, as `why` reads them.
 
-import { containerOptions } from '../../../compose/container-options.ts';
-import { labelOf, serviceOf } from '../../../compose/labels.ts';
-import { defaultFiles } from '../../../compose/loader/default-files.ts';
-import { loadProject, type Project } from '../../../compose/loader/load.ts';
-import { DaemonClient } from '../../../docker/client.ts';
-import { type ContainerRecord, type DockerdCalls, isTerminalMount } from '../../../dockerd/api.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { dirname, joinPath } from '../../../base/files/path.ts';
+import type { ShellFiles } from '../../../base/files/shell-files.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { instantOf } from '../../../base/lib/async/date-steps.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import type { ComposeService, DockerReader } from '../../../explain/docker/reader.ts';
 import { rules } from '../../../explain/rules/registry.ts';
-import { dirname, joinPath } from '../../../files/path.ts';
-import type { ShellFiles } from '../../../files/shell-files.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { instantOf } from '../../../lib/async/date-steps.ts';
-import { attempt } from '../../../lib/errors.ts';
+import { type ContainerRecord, type DockerdCalls, isTerminalMount } from '../../../nodes/dockerd/api.ts';
+import { containerOptions } from '../../../tools/compose/container-options.ts';
+import { labelOf, serviceOf } from '../../../tools/compose/labels.ts';
+import { defaultFiles } from '../../../tools/compose/loader/default-files.ts';
+import { loadProject, type Project } from '../../../tools/compose/loader/load.ts';
+import { DaemonClient } from '../../../tools/docker/client.ts';
 import type { CommandContext } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { mayHaveContainers } from '../curl/node-network.ts';

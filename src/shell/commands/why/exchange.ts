@@ -1,6 +1,7 @@
 // What the terminal's and a pod's clients share: the record of a request, curl's errors, and following redirects.
 
-import type { Clock } from '../../../env/clock.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import {
   type Exchange,
   type Failure,
@@ -8,7 +9,6 @@ import {
   maxRedirects,
   redirectTarget,
 } from '../../../explain/request/model.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { methodOf, urlOf } from '../curl/curl.ts';
 import { CurlError } from '../curl/errors.ts';
 import type { Request } from '../curl/options.ts';

@@ -3,7 +3,7 @@
 import { faultStateOf } from '../../../cluster/fault-state.ts';
 import type { ObjectKey } from '../../../explain/explanation.ts';
 import type { Machines } from '../../../explain/faults/state.ts';
-import type { ApiResponse, OutputSource } from '../../../kubectl/io.ts';
+import type { ApiResponse, OutputSource } from '../../../tools/kubectl/io.ts';
 import { appendToTail, type CommandContext, type ShellIo } from '../../command.ts';
 import { sizeOf } from '../../interpreter/memory.ts';
 import type { State } from '../../interpreter/state.ts';

@@ -1,13 +1,13 @@
 // Sends a request from a pod: with the packet tracer on Linux nodes, and elsewhere with the pod's own curl.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { find, type KubeObject, keyOf, podsOf } from '../../../explain/cluster-reader.ts';
 import { selectedPods } from '../../../explain/diagnose/network/service-selector.ts';
 import { tracePacketPath, UntraceablePodError } from '../../../explain/packet-path/index.ts';
 import { observedIn } from '../../../explain/request/from-pod.ts';
 import type { Exchange } from '../../../explain/request/model.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import type { CommandContext } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
 import { urlOf } from '../curl/curl.ts';

@@ -1,12 +1,12 @@
 // Sends a request the way the terminal's curl does, and records each step.
 
-import type { Ingress, Service } from '../../../api/generated/types.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { wildcardDnsAddress } from '../../../base/lib/wildcard-dns.ts';
 import { keyOf } from '../../../explain/cluster-reader.ts';
 import type { Exchange, Step } from '../../../explain/request/model.ts';
-import { chunksOf } from '../../../kubectl/rest/client.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { wildcardDnsAddress } from '../../../lib/wildcard-dns.ts';
+import type { Ingress, Service } from '../../../kubernetes/api/generated/types.ts';
+import { chunksOf } from '../../../tools/kubectl/rest/client.ts';
 import type { CommandContext } from '../../command.ts';
 import { type Attempt, send, startOfBody } from '../curl/curl.ts';
 import type { Request } from '../curl/options.ts';

@@ -1,17 +1,17 @@
 // Explains a failed kubectl command: by the API server's error, or by the objects that it waited for or connected to.
 
-import { findCall } from '../../../command/call.ts';
-import type { CommandNode } from '../../../command/tree.ts';
-import { loadModule } from '../../../env/load-module.ts';
+import { findCall } from '../../../base/command/call.ts';
+import type { CommandNode } from '../../../base/command/tree.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import { onlyOutput } from '../../../explain/causes/render.ts';
 import { type KubeObject, keyOf } from '../../../explain/cluster-reader.ts';
 import { code, namespaceFlag, type ObjectKey } from '../../../explain/explanation.ts';
 import { type ApiError, explainApiError } from '../../../explain/request/api-error.ts';
 import { explainObjects } from '../../../explain/request/named-objects.ts';
-import { entryOf } from '../../../kubectl/commands/registry.ts';
-import { globalFlags } from '../../../kubectl/kube.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import { entryOf } from '../../../tools/kubectl/commands/registry.ts';
+import { globalFlags } from '../../../tools/kubectl/kube.ts';
 import { type CommandContext, capture } from '../../command.ts';
 import { Input } from '../../interpreter/streams.ts';
 import type { CommandAnalysis } from './explained-request.ts';

@@ -1,7 +1,7 @@
 // Reads flags from the arguments of a recorded kubectl command.
 
-import { flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
 
 /** The values of some of kubectl's flags. */
 export function flagsIn(args: string[], names: string): { name: string; value: string }[] {

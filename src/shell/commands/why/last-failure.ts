@@ -1,12 +1,12 @@
 // Explains the command that last failed in this shell, for a bare `why`.
 
-import type { Namespace } from '../../../api/generated/types.ts';
 import { diagnoseControlPlane } from '../../../explain/diagnose/control-plane.ts';
 import { formatDuration } from '../../../explain/explanation.ts';
 import { healthOf } from '../../../explain/faults/fault-rules.ts';
 import { shownInExercise } from '../../../explain/faults/state.ts';
 import type { RequestExplanation } from '../../../explain/request/model.ts';
 import { proxiedRequests } from '../../../explain/request/proxies.ts';
+import type { Namespace } from '../../../kubernetes/api/generated/types.ts';
 import type { CommandContext } from '../../command.ts';
 import { explainCommand } from './command-failure.ts';
 import type { ExplainedRequest } from './explained-request.ts';

@@ -1,6 +1,6 @@
 // Lays out the text of a diagnosis: plainly for a pipe, and wrapped and emphasized for a terminal.
 
-import { wrap } from '../../../lib/word-wrap.ts';
+import { wrap } from '../../../base/lib/word-wrap.ts';
 
 export interface Line {
   /** Starts the line. In a terminal, the text wraps under itself. */

@@ -1,14 +1,14 @@
 // Prints what `why` found, as text, as JSON or as a Markdown report.
 
-import { type Resource, resources } from '../../../api/resources.ts';
-import type { Flags } from '../../../command/flags.ts';
-import { loadModule } from '../../../env/load-module.ts';
+import type { Flags } from '../../../base/command/flags.ts';
+import { loadModule } from '../../../base/env/load-module.ts';
 import { conclude } from '../../../explain/causes/render.ts';
 import { type KubeObject, keyOf } from '../../../explain/cluster-reader.ts';
 import { explainApiOutage } from '../../../explain/diagnose/control-plane.ts';
 import { explain } from '../../../explain/diagnose/diagnose.ts';
 import { joinSentences } from '../../../explain/explanation.ts';
 import { redact, withoutCredentials } from '../../../explain/masking/redact.ts';
+import { type Resource, resources } from '../../../kubernetes/api/resources.ts';
 import { type CommandContext, err, out, stdoutIsTty } from '../../command.ts';
 import type { ExplainedContainer } from './containers.ts';
 import type { ExplainedRequest } from './explained-request.ts';

@@ -1,6 +1,5 @@
 // Explains a request that failed in a pod, from the container's command and output.
 
-import type { Pod } from '../../../api/generated/types.ts';
 import { onlyOutput } from '../../../explain/causes/render.ts';
 import { type ClusterReader, find } from '../../../explain/cluster-reader.ts';
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
@@ -8,6 +7,7 @@ import { connectionFinding } from '../../../explain/diagnose/network/connection.
 import { interruption } from '../../../explain/request/backend.ts';
 import type { Exchange, Failure, RequestExplanation } from '../../../explain/request/model.ts';
 import { reasonNotToRepeat } from '../../../explain/request/repetition.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { CommandContext } from '../../command.ts';
 import { readRequest } from '../curl/options.ts';
 import { type ClientCommand, clientCommands } from './client-command.ts';

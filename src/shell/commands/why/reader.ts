@@ -1,13 +1,13 @@
 // The live cluster as `why` reads it. The page's watched lists may lag behind a script, or be rewound.
 
+import { timeoutSignal } from '../../../base/env/clock.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
 import { nodeOfProcess } from '../../../cluster/config/config.ts';
 import { faultStateOf } from '../../../cluster/fault-state.ts';
 import { connectNode } from '../../../cluster/node-client.ts';
 import { readNodeServices } from '../../../cluster/read-node-services.ts';
-import { timeoutSignal } from '../../../env/clock.ts';
 import type { ClusterReader } from '../../../explain/cluster-reader.ts';
 import { createClusterReader, readNodePath } from '../../../explain/create-reader.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
 import type { ShellIo } from '../../command.ts';
 import { pageMistakesOf } from './page-mistakes.ts';
 

@@ -1,8 +1,8 @@
 // Runs kubectl, and notices a request that fails in a container. It loads with the shell, so it must stay small.
 
 import { parseClientError } from '../../../explain/diagnose/network/client-errors.ts';
-import type { KubectlIo, OutputSource } from '../../../kubectl/io.ts';
-import { runKubectl } from '../../../kubectl/run.ts';
+import type { KubectlIo, OutputSource } from '../../../tools/kubectl/io.ts';
+import { runKubectl } from '../../../tools/kubectl/run.ts';
 import { appendToTail, type CommandContext } from '../../command.ts';
 import { describeFailure } from './failed-commands.ts';
 

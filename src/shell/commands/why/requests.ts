@@ -1,7 +1,6 @@
 // Sends a request and explains it, or explains one from the record of the terminal's curl.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { sleep } from '../../../env/clock.ts';
+import { sleep } from '../../../base/env/clock.ts';
 import type { Context } from '../../../explain/request/backend.ts';
 import { asOfFailure } from '../../../explain/request/earlier-failure.ts';
 import { explainRequest } from '../../../explain/request/explain-request.ts';
@@ -9,6 +8,7 @@ import { type Analysis, type Exchange, periodOf } from '../../../explain/request
 import { proxiedRequests } from '../../../explain/request/proxies.ts';
 import { hasChangedSince, reasonNotToRepeat } from '../../../explain/request/repetition.ts';
 import { lateLineMs } from '../../../explain/request/request-log.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { ingressController } from '../../addons/registry.ts';
 import type { CommandContext } from '../../command.ts';
 import { identify, methodOf, urlOf } from '../curl/curl.ts';

@@ -1,6 +1,6 @@
 // The URL that `why` requests.
 
-import type { Service } from '../../../api/generated/types.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
 
 const urlStart = /^(?:(?<scheme>[a-z][a-z\d+.-]*):\/\/)?(?<authority>[^/?#]*)/i;
 /** [USER@]HOST[:PORT], where HOST may be an IPv6 address in brackets. */

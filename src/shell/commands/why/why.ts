@@ -1,15 +1,15 @@
 // The `why` command: diagnoses an object, a new request or the last command that failed. See docs/learning/diagnoses.md.
 
-import type { Service } from '../../../api/generated/types.ts';
-import { findCall } from '../../../command/call.ts';
-import { array, bool, type Flags, text } from '../../../command/flags.ts';
-import type { CommandNode } from '../../../command/tree.ts';
+import { findCall } from '../../../base/command/call.ts';
+import { array, bool, type Flags, text } from '../../../base/command/flags.ts';
+import type { CommandNode } from '../../../base/command/tree.ts';
+import { abortable } from '../../../base/lib/async/abortable.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import type { KubeObject } from '../../../explain/cluster-reader.ts';
 import { code, namespaceFlag } from '../../../explain/explanation.ts';
-import { waitForControllers } from '../../../kubectl/recent-writes.ts';
-import { abortable } from '../../../lib/async/abortable.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
+import type { Service } from '../../../kubernetes/api/generated/types.ts';
+import { waitForControllers } from '../../../tools/kubectl/recent-writes.ts';
 import { type CommandContext, err, out, type ShellCommand } from '../../command.ts';
 import { readRequest } from '../curl/options.ts';
 import { parseResolve } from '../curl/overrides.ts';

@@ -1,8 +1,8 @@
 // Serves the system calls of one program's processes.
 
-import { sleep } from '../../../env/clock.ts';
-import { FileError } from '../../../files/file-system.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { sleep } from '../../../base/env/clock.ts';
+import { FileError } from '../../../base/files/file-system.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { err } from '../../command.ts';
 import { fail, type Kernel, O, type Reply, SIG, SystemError } from '../protocol.ts';
 import { exec } from './exec.ts';

@@ -1,6 +1,6 @@
 // A file that a program is writing. It stays in memory until it is closed, so the store never has a part of it.
 
-import type { AsyncFileSystem } from '../../../files/shell-files.ts';
+import type { AsyncFileSystem } from '../../../base/files/shell-files.ts';
 import type { Attributes } from '../protocol.ts';
 
 export interface Changes {

@@ -1,7 +1,7 @@
 // execve: the shell runs the command, so `xargs` and `find -exec` can start kubectl as well as other programs.
 
-import { isExecutable } from '../../../files/mode.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { isExecutable } from '../../../base/files/mode.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { capture, hintAfterError } from '../../command.ts';
 import { shellOnlyNameHint } from '../../commands/unsupported.ts';
 import { runUntilExit } from '../../interpreter/exit.ts';

@@ -1,10 +1,10 @@
 // The shell's file system as one program sees it, with the drafts that it has not stored yet. Paths are absolute.
 
-import type { Cancel } from '../../../env/clock.ts';
-import { FileError, type Stats } from '../../../files/file-system.ts';
-import { absolute, dirname, home } from '../../../files/path.ts';
-import { namingFile, type ShellFiles } from '../../../files/shell-files.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import type { Cancel } from '../../../base/env/clock.ts';
+import { FileError, type Stats } from '../../../base/files/file-system.ts';
+import { absolute, dirname, home } from '../../../base/files/path.ts';
+import { namingFile, type ShellFiles } from '../../../base/files/shell-files.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import type { CommandContext } from '../../command.ts';
 import { filesIn } from '../../filesystem.ts';
 import { type Attributes, fail } from '../protocol.ts';

@@ -1,6 +1,6 @@
 // Opens regular files and directories.
 
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { type Attributes, direntSize, fail, O } from '../protocol.ts';
 import { type ListedEntry, type OpenFile, seekTarget } from './descriptors.ts';
 import type { Draft } from './draft.ts';

@@ -1,6 +1,6 @@
 // The system calls that name a file.
 
-import { absolute } from '../../../files/path.ts';
+import { absolute } from '../../../base/files/path.ts';
 import { AT, type Attributes, fail, type Location, O } from '../protocol.ts';
 import type { OpenFile } from './descriptors.ts';
 import { openFile } from './open.ts';

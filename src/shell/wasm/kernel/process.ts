@@ -1,9 +1,9 @@
 // The kernel's record of a process: its descriptors, working directory, children and exit status.
 
-import { isCryptoOrdered } from '../../../env/crypto.ts';
-import { type Random, seededRandom } from '../../../env/random.ts';
-import { basename } from '../../../files/path.ts';
-import { signalExitBase } from '../../../lib/exit-codes.ts';
+import { isCryptoOrdered } from '../../../base/env/crypto.ts';
+import { type Random, seededRandom } from '../../../base/env/random.ts';
+import { basename } from '../../../base/files/path.ts';
+import { signalExitBase } from '../../../base/lib/exit-codes.ts';
 import type { CommandContext } from '../../command.ts';
 import { AT, fail, type Location } from '../protocol.ts';
 import { Descriptors } from './descriptors.ts';

@@ -1,6 +1,6 @@
 // Open files that are not stored: the shell's streams, pipes and devices.
 
-import { sleep } from '../../../env/clock.ts';
+import { sleep } from '../../../base/env/clock.ts';
 import { type CommandContext, keepErrorOutput } from '../../command.ts';
 import { type Input, type Output, Pipe } from '../../interpreter/streams.ts';
 import { type Attributes, fail, O } from '../protocol.ts';

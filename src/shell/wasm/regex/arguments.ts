@@ -1,7 +1,7 @@
 // Locates the regular expressions in the arguments of grep, sed, awk and find, and checks them for Perl's syntax.
 
-import { flagList } from '../../../command/flags.ts';
-import { scan } from '../../../command/scan.ts';
+import { flagList } from '../../../base/command/flags.ts';
+import { scan } from '../../../base/command/scan.ts';
 import { type Dialect, hintForPattern } from './perl-syntax.ts';
 import { patternsInAwk, patternsInSed } from './scripts.ts';
 

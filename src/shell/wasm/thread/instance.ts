@@ -1,7 +1,7 @@
 // Runs one process as a WebAssembly instance. A system call that must wait unwinds the stack into memory (Binaryen's
 // Asyncify), and the result rewinds it. Forking copies that memory to a second instance in the same thread.
 
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { encodeValue } from '../../interpreter/raw-bytes.ts';
 import { errno, fail, type Kernel, type Launch, SystemError } from '../protocol.ts';
 import { acquireInstance, type Exports, type Image, imageOf } from './instance-pool.ts';

@@ -1,6 +1,6 @@
 // Reads and writes C values in a program's memory.
 
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 

@@ -1,6 +1,6 @@
 // Translates Linux's riscv32 system calls into calls of the kernel. Those not listed fail with ENOSYS.
 
-import { concat, toBytes } from '../../../lib/encoding/bytes.ts';
+import { concat, toBytes } from '../../../base/lib/encoding/bytes.ts';
 import type { KernelCalls } from '../kernel/calls.ts';
 import { AT, direntSize, errno, fail, fileTypes, type Launch, type Location, O } from '../protocol.ts';
 import type { Memory } from './memory.ts';

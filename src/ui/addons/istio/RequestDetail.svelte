@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { MeshRecord } from '../../../addons/istio/api/records.ts';
   import type { RouteSource } from '../../../addons/routing/request-record.ts';
-  import { qualifiedKind } from '../../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
   import { formatLatency, reporterLabel, requestLabel } from '../../../explain/addons/istio/traffic/labels.ts';
   import { explainRequest } from '../../../explain/addons/istio/traffic/request.ts';
   import Icon from '../../common/Icon.svelte';

@@ -9,8 +9,8 @@ import {
   type TrafficSeries,
   watchRecords,
 } from '../../../addons/istio/api/records.ts';
-import type { ObjectMeta } from '../../../api/generated/types.ts';
-import { setNewest } from '../../../lib/set-newest.ts';
+import { setNewest } from '../../../base/lib/set-newest.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
 import { later, pause } from '../../state/page-time.ts';
 
 const maxRecords = 3000;

@@ -7,7 +7,7 @@
     type AutoscalerReport,
     autoscalerReportPath,
   } from '../../../addons/knative-serving/api/autoscaler-report.ts';
-  import { dilatedClock } from '../../../env/dilation/clock.ts';
+  import { dilatedClock } from '../../../base/env/dilation/clock.ts';
   import { useFeatures } from '../../state/features.ts';
   import { busiest, keyOf, mergeReports, nextSince, spansBetween } from './history.ts';
   import Plot from './Plot.svelte';

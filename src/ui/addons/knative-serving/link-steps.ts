@@ -1,10 +1,10 @@
 // Recreates the Revisions of Knative Services in a link. Revisions are numbered by generation, so with only the latest
 // template, `hello-00001` in a traffic split would be the newest code, and `hello-00002` would not exist.
 
-import type { ObjectMeta } from '../../../api/generated/types.ts';
 import { maxActions } from '../../../cluster/sandbox/sandbox-recipe.ts';
-import type { KubectlIo } from '../../../kubectl/io.ts';
-import type { KubeObject } from '../../../kubectl/object.ts';
+import type { ObjectMeta } from '../../../kubernetes/api/generated/types.ts';
+import type { KubectlIo } from '../../../tools/kubectl/io.ts';
+import type { KubeObject } from '../../../tools/kubectl/object.ts';
 import type { LinkSteps } from '../link-steps.ts';
 
 type Fetch = KubectlIo['fetch'];

@@ -2,7 +2,7 @@
   Pauses, steps and fast-forwards the cluster, and sets its speed. TopBar provides the `control` style.
 -->
 <script lang="ts">
-  import { manualUrl } from '../../../lib/manual.ts';
+  import { manualUrl } from '../../../base/lib/manual.ts';
   import { announceChanges } from '../../common/announce-changes.svelte.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';

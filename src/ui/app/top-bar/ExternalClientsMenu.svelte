@@ -1,8 +1,8 @@
 <!-- Lists the clients connected through the bridge, and disconnects them. Shown while the bridge is open. -->
 <script lang="ts">
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { BridgeClient, ClusterBridge } from '../../../cluster/cluster.ts';
   import { currentSandbox, isForeign } from '../../../cluster/storage/index.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import Icon from '../../common/Icon.svelte';
   import Menu, { type MenuItem } from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';

@@ -1,6 +1,6 @@
 <!-- The main menu: help, sandbox actions and appearance. -->
 <script lang="ts">
-  import { manualUrl } from '../../../lib/manual.ts';
+  import { manualUrl } from '../../../base/lib/manual.ts';
   import { uiAddons } from '../../addons/registry.ts';
   import Icon from '../../common/Icon.svelte';
   import Menu, { type MenuItem } from '../../common/Menu.svelte';

@@ -1,6 +1,6 @@
 import { Document, isMap, isNode, isScalar } from 'yaml';
-import { parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
-import { pathSteps } from '../../../kubectl/advice/locate.ts';
+import { parseAllDocuments } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import { pathSteps } from '../../../tools/kubectl/advice/locate.ts';
 
 /**
  * Splits YAML into the lines before a field, those of its key and value, and the rest. If the field is missing, the

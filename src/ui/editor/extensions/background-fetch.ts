@@ -1,9 +1,9 @@
 // API access for the editor's own requests, which must not show in the timeline or count as the learner's actions.
 
-import { backgroundHeader } from '../../../api/endpoints/background.ts';
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { dilatedClock } from '../../../env/dilation/clock.ts';
-import type { Api } from '../../../manifests/validation/dry-run.ts';
+import { backgroundHeader } from '../../../kubernetes/api/endpoints/background.ts';
+import type { Api } from '../../../tools/manifests/validation/dry-run.ts';
 import { kubectlClock } from '../../state/kubectl.ts';
 import { pageNow } from '../../state/page-time.ts';
 

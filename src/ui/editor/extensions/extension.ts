@@ -1,8 +1,8 @@
 // What the editor gives to its extensions. They load after the user first interacts with it.
 
 import type * as monaco from 'monaco-editor/editor';
-import type { Diagnostic } from '../../../manifests/diagnostic.ts';
-import type { ManifestFile } from '../../../manifests/manifest.ts';
+import type { Diagnostic } from '../../../tools/manifests/diagnostic.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
 import type { Features } from '../../state/features.ts';
 import type { Scheduler } from './scheduler.ts';
 

@@ -1,11 +1,11 @@
 // Keeps the sandbox's manifests parsed. It works in short slices, and stops while the user types.
 
-import { nameOf } from '../../../files/path.ts';
-import { plainLines } from '../../../lib/encoding/text.ts';
-import { originalName } from '../../../manifests/buffer-names.ts';
-import { isManifestName, isTemplate, limits, sizeProblem } from '../../../manifests/limits.ts';
-import type { ManifestFile } from '../../../manifests/manifest.ts';
-import { evictManifests, parseInSteps } from '../../../manifests/parse.ts';
+import { nameOf } from '../../../base/files/path.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
+import { originalName } from '../../../tools/manifests/buffer-names.ts';
+import { isManifestName, isTemplate, limits, sizeProblem } from '../../../tools/manifests/limits.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
+import { evictManifests, parseInSteps } from '../../../tools/manifests/parse.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { later, pageNow } from '../../state/page-time.ts';
 import { slice, typingPause } from './scheduler.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { FileTree } from '../../../files/file-tree.ts';
-import { limits } from '../../../manifests/limits.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { limits } from '../../../tools/manifests/limits.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { ManifestIndex } from './manifest-index.svelte.ts';
 

@@ -1,8 +1,8 @@
 // Finds the field of a manifest that a step acts on, following owner references from the step's objects.
 
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import { at } from '../../../kubectl/object.ts';
-import type { FieldPath, Manifest } from '../../../manifests/manifest.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+import { at } from '../../../tools/kubectl/object.ts';
+import type { FieldPath, Manifest } from '../../../tools/manifests/manifest.ts';
 import type { KubeObject, ObjectKey } from '../../state/kube.ts';
 import type { Activity, Write } from '../../views/objects/activity.ts';
 

@@ -1,13 +1,13 @@
 // Compares a manifest with the cluster, from the result of a dry run.
 
-import { clone, type KubeObject as KubectlObject } from '../../../kubectl/object.ts';
-import { diffSide } from '../../../kubectl/print/diff-side.ts';
-import { unifiedDiff } from '../../../kubectl/print/unified-diff.ts';
-import { lastApplied } from '../../../kubectl/resource/helper.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
-import { nonEmptyDocuments } from '../../../manifests/limits.ts';
-import type { ManifestFile } from '../../../manifests/manifest.ts';
-import { type DryRun, dryRunApply } from '../../../manifests/validation/dry-run.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import { clone, type KubeObject as KubectlObject } from '../../../tools/kubectl/object.ts';
+import { diffSide } from '../../../tools/kubectl/print/diff-side.ts';
+import { unifiedDiff } from '../../../tools/kubectl/print/unified-diff.ts';
+import { lastApplied } from '../../../tools/kubectl/resource/helper.ts';
+import { nonEmptyDocuments } from '../../../tools/manifests/limits.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
+import { type DryRun, dryRunApply } from '../../../tools/manifests/validation/dry-run.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import type { Fetch } from '../extensions/background-fetch.ts';
 import { withPageClock } from '../extensions/background-fetch.ts';

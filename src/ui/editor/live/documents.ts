@@ -1,8 +1,8 @@
 // The documents of a file that can be applied, and where their lenses go.
 
-import { nonEmptyDocuments } from '../../../manifests/limits.ts';
-import type { Manifest, ManifestFile } from '../../../manifests/manifest.ts';
-import { isToolConfig } from '../../../manifests/validation/kinds.ts';
+import { nonEmptyDocuments } from '../../../tools/manifests/limits.ts';
+import type { Manifest, ManifestFile } from '../../../tools/manifests/manifest.ts';
+import { isToolConfig } from '../../../tools/manifests/validation/kinds.ts';
 
 export interface Document extends Manifest {
   /** The document's position in its file, starting at 1. */

@@ -1,9 +1,9 @@
 // Shows how each visible document compares with the cluster, with Apply, Diff and Why?.
 
 import { mount, unmount, untrack } from 'svelte';
-import { objectKey } from '../../../manifests/object.ts';
-import { parseManifests } from '../../../manifests/parse.ts';
-import { kustomizeRole } from '../../../manifests/validation/kustomize-patches.ts';
+import { objectKey } from '../../../tools/manifests/object.ts';
+import { parseManifests } from '../../../tools/manifests/parse.ts';
+import { kustomizeRole } from '../../../tools/manifests/validation/kustomize-patches.ts';
 import { debounced } from '../../state/page-time.ts';
 import { backgroundFetch } from '../extensions/background-fetch.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';

@@ -1,7 +1,7 @@
 // What applying a manifest would do to running pods.
 
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import { deepEqual } from '../../../lib/deep-equal.ts';
+import { deepEqual } from '../../../base/lib/deep-equal.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import { desiredPods } from '../../views/objects/summary.ts';
 import { valuesAt } from '../../views/objects/values-at.ts';

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import { TraceLog } from '../../../base/trace/log.ts';
 import { singleControlPlane, useSimulatedCluster } from '../../../cluster/testing/simulated-cluster.ts';
-import { openTerminal } from '../../../helm/testing/terminal.ts';
-import { parseManifests } from '../../../manifests/parse.ts';
-import { dryRunApply } from '../../../manifests/validation/dry-run.ts';
-import { TraceLog } from '../../../trace/log.ts';
+import { openTerminal } from '../../../tools/helm/testing/terminal.ts';
+import { parseManifests } from '../../../tools/manifests/parse.ts';
+import { dryRunApply } from '../../../tools/manifests/validation/dry-run.ts';
 import { samples } from '../../state/files/samples.ts';
 import { type ObjectKey, pathOf } from '../../state/kube.ts';
 import { activityOf } from '../../views/objects/activity.ts';

@@ -1,7 +1,7 @@
 // An object's live status in a few words, from the object graph's summary.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { qualifiedKind, splitKind } from '../../../api/qualified-kind.ts';
+import { qualifiedKind, splitKind } from '../../../base/lib/qualified-kind.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { type KubeObject, ownedBy, viewPod } from '../../state/kube.ts';
 import { type Gauge, summarizeObject } from '../../views/objects/summary.ts';
 import { reachable } from '../../views/objects/types.ts';

@@ -1,7 +1,7 @@
 // Highlights the field that the current step acts on, and names the actor beside it.
 
 import { untrack } from 'svelte';
-import { describeIntents } from '../../../trace/intent-text.ts';
+import { describeIntents } from '../../../base/trace/intent-text.ts';
 import type { KubeObject, ObjectKey } from '../../state/kube.ts';
 import { objectPath } from '../../state/object-path.ts';
 import { describeWrites } from '../../views/objects/activity.ts';

@@ -2,12 +2,12 @@
 
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import { collectionPathOf, type Resource } from '../../../kubectl/rest/discovery.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import type { Manifest } from '../../../manifests/manifest.ts';
-import { objectKey } from '../../../manifests/object.ts';
-import { dryRunApply } from '../../../manifests/validation/dry-run.ts';
-import { affectsAdmission } from '../../../manifests/validation/prerequisites.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { collectionPathOf, type Resource } from '../../../tools/kubectl/rest/discovery.ts';
+import type { Manifest } from '../../../tools/manifests/manifest.ts';
+import { objectKey } from '../../../tools/manifests/object.ts';
+import { dryRunApply } from '../../../tools/manifests/validation/dry-run.ts';
+import { affectsAdmission } from '../../../tools/manifests/validation/prerequisites.ts';
 import type { Features } from '../../state/features.ts';
 import { type KubeObject, kinds } from '../../state/kube.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';

@@ -1,9 +1,9 @@
 // Chooses a file's language. The YAML language service has no limits of its own, so it gets no text that exceeds ours.
 
-import { maxDepth } from '../../../api/serializer/yaml-limits.ts';
-import { exceededLimit, parseAllDocuments } from '../../../api/serializer/yaml-parser.ts';
-import { sizeProblem, splitDocuments } from '../../../manifests/limits.ts';
-import { isDockerfile } from '../../../manifests/tool-hint.ts';
+import { maxDepth } from '../../../kubernetes/api/serializer/yaml-limits.ts';
+import { exceededLimit, parseAllDocuments } from '../../../kubernetes/api/serializer/yaml-parser.ts';
+import { sizeProblem, splitDocuments } from '../../../tools/manifests/limits.ts';
+import { isDockerfile } from '../../../tools/manifests/tool-hint.ts';
 
 /** Highlighted like YAML, but not analysed. */
 export const uncheckedYaml = 'yaml-unchecked';

@@ -1,7 +1,7 @@
 // Monaco's text models, one for each file in use.
 
-import { maxDepth } from '../../../api/serializer/yaml-limits.ts';
-import { sizeProblem } from '../../../manifests/limits.ts';
+import { maxDepth } from '../../../kubernetes/api/serializer/yaml-limits.ts';
+import { sizeProblem } from '../../../tools/manifests/limits.ts';
 import { debounced } from '../../state/page-time.ts';
 import { languageOf, listItemIndents, opensYamlBlock, uncheckedYaml } from './language.ts';
 import * as monaco from './monaco-api.ts';

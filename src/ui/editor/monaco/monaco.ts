@@ -6,7 +6,7 @@ import 'monaco-editor/languages/definitions/dockerfile/register';
 import 'monaco-editor/languages/definitions/typescript/register';
 import 'monaco-editor/languages/definitions/yaml/register';
 import TypescriptWorker from 'monaco-editor/languages/features/typescript/ts.worker?worker';
-import type { Place } from '../../../kubectl/advice/locate.ts';
+import type { Place } from '../../../tools/kubectl/advice/locate.ts';
 import { Models } from './models.ts';
 import { addProblemKeys } from './navigation.ts';
 import { bindWordKeys, describeEditor } from './screen-reader.ts';

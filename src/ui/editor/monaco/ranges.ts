@@ -1,7 +1,7 @@
 // Converts between Monaco's positions and ours.
 
 import type * as monaco from 'monaco-editor/editor';
-import type { Place } from '../../../kubectl/advice/locate.ts';
+import type { Place } from '../../../tools/kubectl/advice/locate.ts';
 
 export const rangeOf = ({ line, column, endLine, endColumn }: Place): monaco.IRange => ({
   startLineNumber: line,

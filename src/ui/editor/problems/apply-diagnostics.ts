@@ -1,9 +1,9 @@
 // Converts the problems of the last Apply into diagnostics.
 
-import type { Mistake } from '../../../kubectl/advice/index.ts';
-import { placeOf } from '../../../kubectl/advice/locate.ts';
-import { plainLines } from '../../../lib/encoding/text.ts';
-import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
+import type { Mistake } from '../../../tools/kubectl/advice/index.ts';
+import { placeOf } from '../../../tools/kubectl/advice/locate.ts';
+import type { Diagnostic } from '../../../tools/manifests/diagnostic.ts';
 
 /** Every line but the first starts with the newline that precedes it. */
 const splitBeforeNewlines = (text: string) => text.split(/(?=\n)/);

@@ -1,7 +1,7 @@
 // Merges a file's diagnostics from all sources, and keeps them in place while it is edited. Independent of Monaco.
 
-import type { Place } from '../../../kubectl/advice/locate.ts';
-import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import type { Place } from '../../../tools/kubectl/advice/locate.ts';
+import type { Diagnostic } from '../../../tools/manifests/diagnostic.ts';
 import type { LineEdit } from '../monaco/ranges.ts';
 
 export interface SourcedDiagnostic extends Diagnostic {

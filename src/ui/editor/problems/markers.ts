@@ -1,7 +1,7 @@
 // The only writer of Monaco's markers for manifests. Shows the merged diagnostics of all sources, with their quick
 // fixes.
 
-import type { Diagnostic } from '../../../manifests/diagnostic.ts';
+import type { Diagnostic } from '../../../tools/manifests/diagnostic.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import { lineEdits, rangeOf } from '../monaco/ranges.ts';
 import { afterEdit, mergeDiagnostics, type SourcedDiagnostic } from './diagnostics.ts';

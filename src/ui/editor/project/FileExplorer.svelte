@@ -1,7 +1,7 @@
 <!-- The file tree with its commands: toolbar, context menu and shortcuts. -->
 <script lang="ts">
   import { flushSync, onMount, untrack } from 'svelte';
-  import { basename, dirname, nameOf, pathOf } from '../../../files/path.ts';
+  import { basename, dirname, nameOf, pathOf } from '../../../base/files/path.ts';
   import Icon from '../../common/Icon.svelte';
   import Menu, { type MenuItem } from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';

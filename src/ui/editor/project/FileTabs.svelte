@@ -1,7 +1,7 @@
 <!-- The tabs of the open files. -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { basename, dirname, home } from '../../../files/path.ts';
+  import { basename, dirname, home } from '../../../base/files/path.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
   import type { ProjectState } from './state.svelte.ts';

@@ -1,7 +1,7 @@
 <!-- Names a new file or folder, or renames one, in place. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { absolute } from '../../../files/path.ts';
+  import { absolute } from '../../../base/files/path.ts';
   import { useFeatures } from '../../state/features.ts';
   import { Operations } from './operations.ts';
   import type { ProjectState } from './state.svelte.ts';

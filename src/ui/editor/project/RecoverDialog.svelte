@@ -1,10 +1,10 @@
 <!-- Lists deleted and overwritten files, with a preview, and restores them. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { home, nameOf } from '../../../files/path.ts';
-  import { trashLimits } from '../../../files/trash.ts';
-  import { formatSize } from '../../../lib/encoding/bytes.ts';
-  import { messageOf } from '../../../lib/errors.ts';
+  import { home, nameOf } from '../../../base/files/path.ts';
+  import { trashLimits } from '../../../base/files/trash.ts';
+  import { formatSize } from '../../../base/lib/encoding/bytes.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import Dialog from '../../common/Dialog.svelte';
   import NamedText from '../../common/NamedText.svelte';

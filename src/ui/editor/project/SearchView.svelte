@@ -1,9 +1,9 @@
 <!-- Search across files. The results follow changes to the files. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { basename, dirname } from '../../../files/path.ts';
-  import { messageOf } from '../../../lib/errors.ts';
-  import type { Result } from '../../../lib/result.ts';
+  import { basename, dirname } from '../../../base/files/path.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
+  import type { Result } from '../../../base/lib/result.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';

@@ -1,7 +1,7 @@
 <!-- An ARIA tree with drag and drop. It renders only the rows in view, and those being focused, named or dragged. -->
 <script lang="ts">
   import { type Snippet, untrack } from 'svelte';
-  import { absolute, home, isWithin, nameOf } from '../../../files/path.ts';
+  import { absolute, home, isWithin, nameOf } from '../../../base/files/path.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { later } from '../../state/page-time.ts';

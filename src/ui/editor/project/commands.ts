@@ -1,6 +1,6 @@
 // The commands of the Files menu that load on first use. Each returns a notice, or ''.
 
-import { pathOf } from '../../../files/path.ts';
+import { pathOf } from '../../../base/files/path.ts';
 import { download } from '../../common/download.ts';
 import type { Features } from '../../state/features.ts';
 import { Operations } from './operations.ts';

@@ -1,7 +1,7 @@
 // The file tree's expanded folders, selection and clipboard, and the keys of the ARIA tree pattern.
 
 import { SvelteSet } from 'svelte/reactivity';
-import { dirname, home } from '../../../files/path.ts';
+import { dirname, home } from '../../../base/files/path.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { pageNow } from '../../state/page-time.ts';
 import { indexFolders, type Row, visibleRows } from './tree-rows.ts';

@@ -1,11 +1,11 @@
 // Imports dropped or chosen files: image archives into the nodes, and everything else into the file tree.
 
 import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js';
-import { scriptMode } from '../../../files/mode.ts';
-import { pathOf } from '../../../files/path.ts';
-import { formatMegabytes, sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { decodeDocument } from '../../../lib/encoding/document.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { scriptMode } from '../../../base/files/mode.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { formatMegabytes, sameBytes, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { decodeDocument } from '../../../base/lib/encoding/document.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { isFile, type LocalFile, maxImportedFiles, skipped } from '../../common/local-files.ts';
 import { maxEditableBytes, numberedName } from '../../state/files/editor-file.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';

@@ -1,7 +1,16 @@
 // Creates, moves, copies and deletes files and folders, given by absolute paths. No operation replaces a file.
 
-import { absolute, basename, dirname, isWithin, lessonStash, nameOf, pathOf, unusedPath } from '../../../files/path.ts';
-import { trashLimits } from '../../../files/trash.ts';
+import {
+  absolute,
+  basename,
+  dirname,
+  isWithin,
+  lessonStash,
+  nameOf,
+  pathOf,
+  unusedPath,
+} from '../../../base/files/path.ts';
+import { trashLimits } from '../../../base/files/trash.ts';
 import { counted } from '../../common/counted.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { restore } from './recover.ts';

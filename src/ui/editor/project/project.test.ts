@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { FileTree } from '../../../files/file-tree.ts';
-import { home, lessonStash, pathOf } from '../../../files/path.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { home, lessonStash, pathOf } from '../../../base/files/path.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { type Notice, Operations } from './operations.ts';
 import { search } from './search.ts';

@@ -1,7 +1,7 @@
 // Restores deleted and overwritten files from the file tree's trash.
 
-import type { FileTree } from '../../../files/file-tree.ts';
-import { dirname, nameOf } from '../../../files/path.ts';
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import { dirname, nameOf } from '../../../base/files/path.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 export type Version = ReturnType<FileTree['trash']['list']>[number];

@@ -1,7 +1,7 @@
 // Searches the text of all files, line by line.
 
-import { plainLines } from '../../../lib/encoding/text.ts';
-import { compileGlob } from '../../../lib/glob.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
+import { compileGlob } from '../../../base/lib/glob.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { pageNow, pause } from '../../state/page-time.ts';
 

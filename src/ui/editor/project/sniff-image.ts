@@ -1,6 +1,6 @@
 // Recognizes container image archives by their content.
 
-import { isGzip, isTar, isZstd, streamOf } from '../../../lib/encoding/bytes.ts';
+import { isGzip, isTar, isZstd, streamOf } from '../../../base/lib/encoding/bytes.ts';
 
 const tarMagicEnd = 262;
 const imageEntryName = /^(oci-layout|blobs\/sha256\/\w{64}|\w{64}\/layer\.tar)$/;
@@ -15,7 +15,7 @@ export async function sniffArchive(file: Blob): Promise<'image' | 'damaged' | 'o
   if (!isGzip(head) && !isZstd(head) && !isTar(head)) return 'other';
   const [{ createTarDecoder }, { maxImageSize, TooLargeError, unpackBytes, withEndBlocks }] = await Promise.all([
     import('modern-tar'),
-    import('../../../image-store/decompress.ts'),
+    import('../../../nodes/image-store/decompress.ts'),
   ]);
   if (file.size > maxImageSize) return 'other';
   const bytes = new Uint8Array(await file.arrayBuffer());

@@ -1,7 +1,7 @@
 // What is shown around the editor's text: the side bar, a dialog, and the result of the last file operation.
 
+import { messageOf } from '../../../base/lib/errors.ts';
 import { readStored, writeStored } from '../../../cluster/storage/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { later } from '../../state/page-time.ts';
 import type GoToFileDialog from './GoToFileDialog.svelte';
 import { loadView } from './load-view.ts';

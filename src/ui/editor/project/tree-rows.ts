@@ -1,6 +1,14 @@
 // The rows of the file tree: the home directory's entries, then other top-level folders that the user has written to.
 
-import { basename, dirname, home, isWithin, lessonStash, pathOf, standardDirectories } from '../../../files/path.ts';
+import {
+  basename,
+  dirname,
+  home,
+  isWithin,
+  lessonStash,
+  pathOf,
+  standardDirectories,
+} from '../../../base/files/path.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 
 interface Entry {

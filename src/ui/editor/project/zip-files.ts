@@ -1,8 +1,8 @@
 // Packs the editor's files into a zip archive.
 
 import { type Zippable, zipSync } from 'fflate';
-import { home, nameOf } from '../../../files/path.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
+import { home, nameOf } from '../../../base/files/path.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { numberedName } from '../../state/files/editor-file.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 

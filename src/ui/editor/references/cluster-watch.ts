@@ -1,10 +1,10 @@
 // The cluster's objects by kind. A kind that the page does not already watch is watched from its first use.
 
-import { collectionPath } from '../../../api/paths.ts';
-import { splitKind } from '../../../api/qualified-kind.ts';
-import { groupVersion, resources } from '../../../api/resources.ts';
-import { customKindPath } from '../../../client/discovery/custom-kinds.ts';
-import type { KubeObject } from '../../../manifests/object.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
+import { collectionPath } from '../../../kubernetes/api/paths.ts';
+import { groupVersion, resources } from '../../../kubernetes/api/resources.ts';
+import { customKindPath } from '../../../kubernetes/client/discovery/custom-kinds.ts';
+import type { KubeObject } from '../../../tools/manifests/object.ts';
 import type { Features } from '../../state/features.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
 import { pageNow, pause } from '../../state/page-time.ts';

@@ -1,16 +1,16 @@
 // References in the editor: keeps warnings and selector lenses current as the files and the cluster change.
 
 import { getAbortSignal } from 'svelte';
-import { plainLines } from '../../../lib/encoding/text.ts';
-import type { ManifestFile } from '../../../manifests/manifest.ts';
-import type { ObjectKey } from '../../../manifests/object.ts';
-import { objectKey } from '../../../manifests/object.ts';
-import { FileEntries } from '../../../manifests/references/entries.ts';
-import { readKustomizations } from '../../../manifests/references/kustomizations.ts';
-import { Resolver } from '../../../manifests/references/resolver.ts';
-import { allReferences } from '../../../manifests/references/rules.ts';
-import { type SelectorMatches, selectorMatchesIn } from '../../../manifests/references/selector-matches.ts';
-import { danglingReferences } from '../../../manifests/references/warnings.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
+import type { ObjectKey } from '../../../tools/manifests/object.ts';
+import { objectKey } from '../../../tools/manifests/object.ts';
+import { FileEntries } from '../../../tools/manifests/references/entries.ts';
+import { readKustomizations } from '../../../tools/manifests/references/kustomizations.ts';
+import { Resolver } from '../../../tools/manifests/references/resolver.ts';
+import { allReferences } from '../../../tools/manifests/references/rules.ts';
+import { type SelectorMatches, selectorMatchesIn } from '../../../tools/manifests/references/selector-matches.ts';
+import { danglingReferences } from '../../../tools/manifests/references/warnings.ts';
 import { keyOf } from '../../state/kube.ts';
 import { pause } from '../../state/page-time.ts';
 import type { Extension, Lens } from '../extensions/extension.ts';

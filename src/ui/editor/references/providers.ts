@@ -1,19 +1,19 @@
 // Monaco's completion, definition and reference providers.
 
-import type { ManifestFile } from '../../../manifests/manifest.ts';
-import type { ObjectKey } from '../../../manifests/object.ts';
-import { parseManifests } from '../../../manifests/parse.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
+import type { ObjectKey } from '../../../tools/manifests/object.ts';
+import { parseManifests } from '../../../tools/manifests/parse.ts';
 import {
   isAtImage,
   isAtReference,
   markCursor,
   type Suggestion,
   suggestionsAt,
-} from '../../../manifests/references/completion.ts';
-import { bundledImages } from '../../../manifests/references/images.ts';
-import { definitionAt, type FileLocation, usagesAt } from '../../../manifests/references/navigation.ts';
-import type { Resolver } from '../../../manifests/references/resolver.ts';
-import { documentAt } from '../../../manifests/schema/cursor.ts';
+} from '../../../tools/manifests/references/completion.ts';
+import { bundledImages } from '../../../tools/manifests/references/images.ts';
+import { definitionAt, type FileLocation, usagesAt } from '../../../tools/manifests/references/navigation.ts';
+import type { Resolver } from '../../../tools/manifests/references/resolver.ts';
+import { documentAt } from '../../../tools/manifests/schema/cursor.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import { rangeOf } from '../monaco/ranges.ts';

@@ -1,9 +1,9 @@
 // Completion, hover and validation from the cluster's OpenAPI.
 
 import { untrack } from 'svelte';
-import type { CustomResourceDefinition } from '../../../api/generated/types.ts';
-import { SchemaCatalog } from '../../../manifests/schema/catalog.ts';
-import { schemaDiagnostics } from '../../../manifests/schema/diagnostics.ts';
+import type { CustomResourceDefinition } from '../../../kubernetes/api/generated/types.ts';
+import { SchemaCatalog } from '../../../tools/manifests/schema/catalog.ts';
+import { schemaDiagnostics } from '../../../tools/manifests/schema/diagnostics.ts';
 import { LiveList } from '../../state/live-list.svelte.ts';
 import { debounced, pause } from '../../state/page-time.ts';
 import { backgroundFetch } from '../extensions/background-fetch.ts';

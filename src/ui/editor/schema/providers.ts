@@ -1,6 +1,6 @@
 // Adapts schema completion and hover to Monaco.
 
-import { type AssistRequest, complete, describeField, wordAt } from '../../../manifests/schema/assist.ts';
+import { type AssistRequest, complete, describeField, wordAt } from '../../../tools/manifests/schema/assist.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 
 const { CompletionItemKind: Kind, CompletionItemInsertTextRule: Rule } = monaco.languages;

@@ -1,7 +1,7 @@
 // Offers the skeletons while the open file is empty.
 
 import { mount, unmount } from 'svelte';
-import { hasSkeletons } from '../../../manifests/schema/assist.ts';
+import { hasSkeletons } from '../../../tools/manifests/schema/assist.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import SkeletonHint from './SkeletonHint.svelte';

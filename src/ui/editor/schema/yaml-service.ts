@@ -2,9 +2,9 @@
 // choose one per document, and it restarts its worker whenever one changes.
 
 import { configureMonacoYaml } from 'monaco-yaml';
-import type { Diagnostic } from '../../../manifests/diagnostic.ts';
-import { isManifestName, isTemplate } from '../../../manifests/limits.ts';
-import { parserFailures } from '../../../manifests/schema/cursor.ts';
+import type { Diagnostic } from '../../../tools/manifests/diagnostic.ts';
+import { isManifestName, isTemplate } from '../../../tools/manifests/limits.ts';
+import { parserFailures } from '../../../tools/manifests/schema/cursor.ts';
 import { nameOfUri } from '../monaco/models.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import { placeOfRange } from '../monaco/ranges.ts';

@@ -2,11 +2,11 @@
 // Compose's loader.
 
 import { getAbortSignal, untrack } from 'svelte';
-import { nameOf } from '../../../files/path.ts';
-import type { ManifestFile } from '../../../manifests/manifest.ts';
-import { isComposeFile } from '../../../manifests/tool-hint.ts';
-import { indentationDiagnostics } from '../../../manifests/validation/indentation.ts';
-import { type Progress, Validator } from '../../../manifests/validation/validator.ts';
+import { nameOf } from '../../../base/files/path.ts';
+import type { ManifestFile } from '../../../tools/manifests/manifest.ts';
+import { isComposeFile } from '../../../tools/manifests/tool-hint.ts';
+import { indentationDiagnostics } from '../../../tools/manifests/validation/indentation.ts';
+import { type Progress, Validator } from '../../../tools/manifests/validation/validator.ts';
 import { later } from '../../state/page-time.ts';
 import { backgroundFetch, withPageClock } from '../extensions/background-fetch.ts';
 import type { Extension } from '../extensions/extension.ts';
@@ -101,7 +101,7 @@ export const validationExtension: Extension = (host) => {
     };
     void (async () => {
       const found = isComposeFile(file)
-        ? await (await import('../../../manifests/validation/compose.ts')).composeDiagnostics(file, read)
+        ? await (await import('../../../tools/manifests/validation/compose.ts')).composeDiagnostics(file, read)
         : [];
       if (!signal.aborted) untrack(() => host.setDiagnostics('Compose', file, found));
     })();

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type * as monaco from 'monaco-editor/editor';
   import { type Snippet, tick, untrack } from 'svelte';
-  import { messageOf } from '../../../lib/errors.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { EditSession } from '../../state/editor/edit-session.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { VimMode } from './attach.ts';

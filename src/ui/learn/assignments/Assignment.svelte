@@ -1,6 +1,7 @@
 <!-- Owns the program and tests of the open assignment, and shows its replay and the submission form. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { isIgnored } from '../../../lessons/assignment-grading/entries.ts';
   import {
     isProgramName,
@@ -8,7 +9,6 @@
     readSubmission,
     writeSubmission,
   } from '../../../lessons/assignment-grading/submission-file.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import { chosenFiles } from '../../common/local-files.ts';

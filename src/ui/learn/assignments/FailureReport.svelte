@@ -1,6 +1,6 @@
 <!-- A failed test: the property or program error, the seed, and the faults that are needed to cause it. -->
 <script lang="ts">
-  import type { Failure } from '../../../assignments/protocol.ts';
+  import type { Failure } from '../../../experiments/assignments/protocol.ts';
   import { counted } from '../../common/counted.ts';
   import { failureTitle, formatSeconds, lineOf } from './outcome.ts';
 

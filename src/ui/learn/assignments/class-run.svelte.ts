@@ -1,9 +1,9 @@
 // The teacher's run over a class's submissions. It continues while Learn is closed.
 
-import { systemRandom } from '../../../env/system-random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { type Entry, isIgnored, readEntries } from '../../../lessons/assignment-grading/entries.ts';
 import { grade, randomFirstSeed } from '../../../lessons/assignment-grading/grading.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { announce } from '../../common/announce.ts';
 import { counted } from '../../common/counted.ts';
 import type { LocalFile } from '../../common/local-files.ts';

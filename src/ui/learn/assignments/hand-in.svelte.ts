@@ -1,6 +1,6 @@
 // The assignment whose submission form takes the focus once it is shown, which may be after a reload into its sandbox.
 
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 
 const key = 'drydock-hand-in';
 let lesson = $state(attempt(() => sessionStorage.getItem(key)) ?? '');

@@ -2,6 +2,10 @@
 //
 // Invariant: the file is overwritten only if its text is the starter code or has been stored.
 
+import { hasErrorName } from '../../../base/env/indexeddb-connection.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { Serial } from '../../../base/lib/async/serial.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import {
   copyKey,
   currentVersion,
@@ -15,11 +19,7 @@ import {
 } from '../../../cluster/learner/program.ts';
 import { currentSandbox, readStored, removeStored } from '../../../cluster/storage/index.ts';
 import { collectPrograms, updateProgram, watchPrograms } from '../../../cluster/storage/operations.ts';
-import { hasErrorName } from '../../../env/indexeddb-connection.ts';
-import { pathOf } from '../../../files/path.ts';
 import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
-import { Serial } from '../../../lib/async/serial.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { EditorFiles } from '../../state/files/files.svelte.ts';
 import { fileOwners } from '../../state/files/lesson-files.ts';
 import { pageNow } from '../../state/page-time.ts';

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { lessonStash, pathOf } from '../../../base/files/path.ts';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
 import { addLearnerData, readLearnerData } from '../../../cluster/storage/learner/learner-data.ts';
 import { allPrograms } from '../../../cluster/storage/learner/programs.ts';
@@ -10,8 +12,6 @@ import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/bro
 import { addEntry } from '../../../cluster/storage/testing/entries.ts';
 import { openPage } from '../../../cluster/storage/testing/page.ts';
 import { linkWith } from '../../../cluster/storage/testing/profile.ts';
-import { FileTree } from '../../../files/file-tree.ts';
-import { lessonStash, pathOf } from '../../../files/path.ts';
 import { programChosenKey } from '../../../lessons/sandboxes/reset.ts';
 import { EditorFiles } from '../../state/files/files.svelte.ts';
 import { giveLessonFiles } from '../../state/files/lesson-files.ts';

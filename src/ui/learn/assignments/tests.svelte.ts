@@ -1,8 +1,8 @@
 // The tests of the open assignment: the run in progress, each stage's latest result, and the open replay.
 
-import type { Failure, Replay, StageInfo, StageResult, Submission } from '../../../assignments/protocol.ts';
-import { isExplorable } from '../../../explore/assignments.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { Failure, Replay, StageInfo, StageResult, Submission } from '../../../experiments/assignments/protocol.ts';
+import { isExplorable } from '../../../experiments/explore/assignments.ts';
 import type { Features } from '../../state/features.ts';
 import { pageNow } from '../../state/page-time.ts';
 import type { LessonSession } from '../session/session.svelte.ts';

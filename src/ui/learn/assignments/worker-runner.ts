@@ -1,6 +1,6 @@
 // Runs assignments in a Web Worker.
 
-import { retainWorker } from '../../../env/worker/retain-worker.ts';
+import { retainWorker } from '../../../base/env/worker/retain-worker.ts';
 import { RemoteRunner, type WorkerHost } from '../../../lessons/assignment-grading/remote-runner.ts';
 import { repeat } from '../../state/page-time.ts';
 

@@ -1,8 +1,8 @@
 <!-- For teachers: shows students' progress files as a table. Nothing is uploaded. -->
 <script lang="ts">
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { classOf } from '../../../lessons/progress/class-list.ts';
   import { type ProgressFile, readProgressFile } from '../../../lessons/progress/progress-file.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { chosenFiles, droppedFiles, isFile, type LocalFile } from '../../common/local-files.ts';
   import { passFocusOn } from '../../common/preserve-focus.ts';
   import Panel from '../content/Panel.svelte';

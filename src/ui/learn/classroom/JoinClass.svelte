@@ -1,7 +1,7 @@
 <!-- Asks who this is when a class link is opened, and resumes progress reports if the learner has already joined. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { attempt } from '../../../lib/errors.ts';
+  import { attempt } from '../../../base/lib/errors.ts';
   import Dialog from '../../common/Dialog.svelte';
   import { type Choice, switchLearner } from '../../learners/switch-learner.ts';
   import { useFeatures } from '../../state/features.ts';

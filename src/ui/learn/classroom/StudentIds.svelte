@@ -1,11 +1,11 @@
 <!-- Gives each row of a grade sheet an ID: typed, pasted, or matched by name from a roster, which is not stored. -->
 <script lang="ts">
   import { onMount } from 'svelte';
+  import { plainLines } from '../../../base/lib/encoding/text.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { GradeRow } from '../../../lessons/progress/lms/grade-sheet.ts';
   import { comparableId, idProblem, type Recipient } from '../../../lessons/progress/lms/lms-csv.ts';
   import { parseRoster, type Roster, readRoster } from '../../../lessons/progress/lms/roster.ts';
-  import { plainLines } from '../../../lib/encoding/text.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { announce } from '../../common/announce.ts';
   import { counted } from '../../common/counted.ts';
   import { chosenFiles } from '../../common/local-files.ts';

@@ -1,9 +1,9 @@
-// Streams class progress from `drydock class` (src/bridge/classroom/). progress-file.ts validates what students send.
+// Streams class progress from `drydock class` (src/cli/bridge/classroom/). progress-file.ts validates what students send.
 
+import { linesOf } from '../../../base/lib/async/lines.ts';
 import { learnerSettings } from '../../../cluster/storage/index.ts';
 import { type ClassStudent, classList } from '../../../lessons/progress/class-list.ts';
 import { readStudent } from '../../../lessons/progress/student.ts';
-import { linesOf } from '../../../lib/async/lines.ts';
 import { pageNow, pause, repeat } from '../../state/page-time.ts';
 import type { LessonCatalog, LessonSummary } from '../session/catalog.ts';
 import { LessonImports } from '../session/lesson-imports.svelte.ts';

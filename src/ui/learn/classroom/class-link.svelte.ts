@@ -1,12 +1,12 @@
-// Reports a student's progress file to the teacher's board (src/bridge/classroom/)
+// Reports a student's progress file to the teacher's board (src/cli/bridge/classroom/)
 // whenever it changes.
 //
 // Nothing is sent until the student joins. Only that file is sent, and only to the page's own origin.
 
+import { getOrInsert } from '../../../base/lib/maps.ts';
 import { showsOtherSite } from '../../../cluster/browser/site.ts';
 import { learnerSettings, lessonProgress } from '../../../cluster/storage/index.ts';
 import { writeProgress } from '../../../lessons/progress/progress-file.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
 import { learner } from '../../state/learner.svelte.ts';
 import { later, pageNow, repeat } from '../../state/page-time.ts';
 import type { LessonSummary } from '../session/catalog.ts';

@@ -1,5 +1,6 @@
 // The IDs that a teacher gave to students for an LMS. They stay in this browser (docs/contributing/storage-formats.md).
 
+import { isObject } from '../../../base/lib/is-object.ts';
 import { learnerSettings } from '../../../cluster/storage/index.ts';
 import { isTemporaryKey } from '../../../lessons/progress/lms/grade-sheet.ts';
 import {
@@ -9,7 +10,6 @@ import {
   moodleFields,
   type Target,
 } from '../../../lessons/progress/lms/target.ts';
-import { isObject } from '../../../lib/is-object.ts';
 
 type Pair = readonly [key: string, id: string];
 

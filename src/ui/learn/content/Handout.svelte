@@ -2,10 +2,10 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { on } from 'svelte/events';
+  import { plainLines } from '../../../base/lib/encoding/text.ts';
   import { courseTitle } from '../../../cluster/browser/site.ts';
   import { readStored } from '../../../cluster/storage/index.ts';
   import { localUrl } from '../../../lessons/render/handout-links.ts';
-  import { plainLines } from '../../../lib/encoding/text.ts';
   import { useFeatures } from '../../state/features.ts';
   import { starterFilesKey } from '../../state/files/starter-files.ts';
   import { keysFor } from '../session/commands.ts';

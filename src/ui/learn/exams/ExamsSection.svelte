@@ -1,12 +1,12 @@
 <!-- Starts papers and practice tasks, and lists results. -->
 <script lang="ts">
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { examResults } from '../../../cluster/storage/index.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
   import { curricula, type ExamName, passMark } from '../../../lessons/exams/curricula.ts';
   import { extraTimeLabel } from '../../../lessons/exams/extra-time.ts';
   import { formatPaperId, importedTasks, isPractice, paperTitle } from '../../../lessons/exams/paper-id.ts';
   import { scoreOf } from '../../../lessons/exams/result.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { passFocusOn } from '../../common/preserve-focus.ts';

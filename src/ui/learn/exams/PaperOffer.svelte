@@ -1,5 +1,6 @@
 <!-- Describes a paper or a practice task, and starts it in a new sandbox. -->
 <script lang="ts">
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { learnerSettings } from '../../../cluster/storage/index.ts';
   import { curricula, passMark } from '../../../lessons/exams/curricula.ts';
   import { type ExtraTime, extraTimeLabel, readExtraTime, withExtraTime } from '../../../lessons/exams/extra-time.ts';
@@ -7,7 +8,6 @@
   import { minutesFor } from '../../../lessons/exams/paper.ts';
   import { formatPaperId, isPractice, type PaperId } from '../../../lessons/exams/paper-id.ts';
   import { drawPaper } from '../../../lessons/exams/task-sets.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';

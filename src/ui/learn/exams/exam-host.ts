@@ -1,8 +1,8 @@
 // What set-up and marking get from the page: commands, the home directory and time.
 
+import { sleep } from '../../../base/env/clock.ts';
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { sleep } from '../../../env/clock.ts';
-import { dilatedClock } from '../../../env/dilation/clock.ts';
 import type { ExamHost } from '../../../lessons/exams/set-up.ts';
 import type { Features } from '../../state/features.ts';
 import { scriptCommands } from '../session/run-host.ts';

@@ -1,9 +1,9 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { openIndexedDbDisk } from '../../../base/env/worker/indexeddb-disk.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { addOldEntry } from '../../../cluster/storage/testing/entries.ts';
-import { openIndexedDbDisk } from '../../../env/worker/indexeddb-disk.ts';
 import type { TaskTemplate } from '../../../lessons/exams/template.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
 
 afterEach(() => {
   vi.unstubAllGlobals();

@@ -1,12 +1,12 @@
 // Finds the tasks of a paper, and the sandboxes in which papers are taken.
 
+import { randomNameSuffix } from '../../../base/env/random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
 import { isImportedId } from '../../../cluster/learner/imported-id.ts';
 import type { ImportedLesson } from '../../../cluster/learner/imported-lesson.ts';
 import { othersSittingKey } from '../../../cluster/learner/sitting.ts';
 import { lessonSlot, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
 import { currentSandbox, findSandbox, listSandboxes, readStored } from '../../../cluster/storage/index.ts';
-import { randomNameSuffix } from '../../../env/random.ts';
-import { systemRandom } from '../../../env/system-random.ts';
 import { readOwnTasks } from '../../../lessons/courses/contents.ts';
 import { loadCourse } from '../../../lessons/courses/load.ts';
 import type { PublishedCourse } from '../../../lessons/courses/published.ts';

@@ -1,8 +1,8 @@
 // The repairs of a sitting's fault tasks: the stored ones, and the one that the candidate is waiting for.
 
+import { messageOf } from '../../../base/lib/errors.ts';
 import { giveUp, isRepair, type Repair, type RepairStore } from '../../../lessons/exams/repair.ts';
 import type { ExamTask } from '../../../lessons/exams/task.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { Features } from '../../state/features.ts';
 import { createExamHost } from './exam-host.ts';
 

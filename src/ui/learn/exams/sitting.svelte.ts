@@ -3,6 +3,8 @@
 //
 // Invariants: the deadline is a stored wall-clock time, and only the tab that runs the cluster sets up and marks.
 
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
+import { attempt, messageOf } from '../../../base/lib/errors.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { othersSittingKey } from '../../../cluster/learner/sitting.ts';
 import {
@@ -18,7 +20,6 @@ import {
   updateSandbox,
   writeStored,
 } from '../../../cluster/storage/index.ts';
-import { dilatedClock } from '../../../env/dilation/clock.ts';
 import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
 import { drawOf, readDraw } from '../../../lessons/exams/draw.ts';
 import { markPaper } from '../../../lessons/exams/marking.ts';
@@ -38,7 +39,6 @@ import { solutionOf } from '../../../lessons/exams/solution.ts';
 import { drawPaper, tasksOfSitting } from '../../../lessons/exams/task-sets.ts';
 import { TimeWarnings } from '../../../lessons/exams/time-warnings.ts';
 import { waitForNodes } from '../../../lessons/runner/lifecycle.ts';
-import { attempt, messageOf } from '../../../lib/errors.ts';
 import { announce } from '../../common/announce.ts';
 import { counted } from '../../common/counted.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';

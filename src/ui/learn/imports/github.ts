@@ -3,9 +3,9 @@
 // GitHub allows 60 anonymous API requests an hour per IP address, which a class often shares. Raw content does not
 // count towards that limit, so the API is used only to list a folder that has no index file.
 
+import { decodeText } from '../../../base/lib/encoding/unicode.ts';
+import { type GitHubTree, gitHubRateLimit, rawContentUrl, treeUrl } from '../../../base/lib/http/github.ts';
 import { isMainFile } from '../../../lessons/format/file-names.ts';
-import { decodeText } from '../../../lib/encoding/unicode.ts';
-import { type GitHubTree, gitHubRateLimit, rawContentUrl, treeUrl } from '../../../lib/http/github.ts';
 
 /** Resolves to undefined if the URL does not exist. */
 type Download = (url: string) => Promise<Uint8Array | undefined>;

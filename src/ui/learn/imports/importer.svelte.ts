@@ -1,5 +1,7 @@
 // Imports and removes lessons at the learner's request.
 
+import { messageOf } from '../../../base/lib/errors.ts';
+import { withRetryAfter } from '../../../base/lib/http/github.ts';
 import { baseId } from '../../../cluster/learner/imported-id.ts';
 import {
   addLesson,
@@ -12,8 +14,6 @@ import {
 } from '../../../cluster/learner/imported-lesson.ts';
 import { lessonProgress } from '../../../cluster/storage/index.ts';
 import { readImported } from '../../../lessons/format/imported.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { withRetryAfter } from '../../../lib/http/github.ts';
 import { counted } from '../../common/counted.ts';
 import type { LocalFile } from '../../common/local-files.ts';
 import { fetchExternal } from '../../state/fetch-external.ts';

@@ -1,14 +1,14 @@
 // Reads lessons from local files, a zip archive or a URL. Only files that belong to a lesson are read.
 
+import { base64OfBytes } from '../../../base/lib/encoding/base64.ts';
+import { decodeDocument } from '../../../base/lib/encoding/document.ts';
+import { decodeText } from '../../../base/lib/encoding/unicode.ts';
 import type { Texts } from '../../../cluster/learner/imported-lesson.ts';
 import { aliasesOf } from '../../../lessons/format/file-names.ts';
 import { diagramFiles, lessonFiles } from '../../../lessons/format/imported.ts';
 import { indexFiles, rootOf, scenarioFiles } from '../../../lessons/killercoda/index-file.ts';
 import { isRaster, picturesIn } from '../../../lessons/killercoda/pictures.ts';
 import { binaryMark } from '../../../lessons/killercoda/scenario.ts';
-import { base64OfBytes } from '../../../lib/encoding/base64.ts';
-import { decodeDocument } from '../../../lib/encoding/document.ts';
-import { decodeText } from '../../../lib/encoding/unicode.ts';
 import { gitHubRefusal, listGitHub } from './github.ts';
 
 /** The limit for one import. Every sandbox file carries all imported lessons. */

@@ -1,8 +1,8 @@
 <!-- Learn: a full-window dialog with the course, assignments, exams and teaching tools, each at its own URL. -->
 <script lang="ts">
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { loadCourse } from '../../../lessons/courses/load.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { announceChanges } from '../../common/announce-changes.svelte.ts';
   import Dialog from '../../common/Dialog.svelte';
   import Icon from '../../common/Icon.svelte';

@@ -1,12 +1,12 @@
 <!-- Each learning path with what it lacks for offline use. The learner can save a path, and remove it again. -->
 <script lang="ts">
+  import { watchDownloads } from '../../../base/env/download-status.ts';
+  import { isUnreachable } from '../../../base/env/file-response.ts';
+  import { formatSize } from '../../../base/lib/encoding/bytes.ts';
   import { OfflineContent, type OfflineFile, totalSize } from '../../../cluster/browser/offline-content.ts';
-  import { watchDownloads } from '../../../env/download-status.ts';
-  import { isUnreachable } from '../../../env/file-response.ts';
   import { hasOnlyHollowNodes } from '../../../lessons/check.ts';
   import { type OfflinePlan, OfflinePlanner } from '../../../lessons/offline/plan.ts';
   import { paths } from '../../../lessons/paths.ts';
-  import { formatSize } from '../../../lib/encoding/bytes.ts';
   import { counted } from '../../common/counted.ts';
   import Icon from '../../common/Icon.svelte';
   import { sentenceOf } from '../../sandboxes/format.ts';

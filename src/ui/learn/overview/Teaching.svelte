@@ -1,6 +1,6 @@
 <!-- The teacher's tools, and the manual's pages for teachers. -->
 <script lang="ts">
-  import { manualUrl } from '../../../lib/manual.ts';
+  import { manualUrl } from '../../../base/lib/manual.ts';
   import Submissions from '../assignments/Submissions.svelte';
   import ClassFiles from '../classroom/ClassFiles.svelte';
   import Panel from '../content/Panel.svelte';

@@ -1,10 +1,10 @@
 <!-- Asks before a lesson's cluster runs a scenario's scripts or substitutes images, and says what a scenario lacks.
      Also reports a sandbox that could not be created. -->
 <script lang="ts">
+  import { scenarioDomains } from '../../../base/lib/http/restricted-egress.ts';
   import { allNodes } from '../../../cluster/config/config.ts';
   import { timeLimits } from '../../../lessons/killercoda/scenario.ts';
   import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
-  import { scenarioDomains } from '../../../lib/http/restricted-egress.ts';
   import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { progressOf } from '../session/progress.ts';

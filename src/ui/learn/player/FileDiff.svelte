@@ -1,6 +1,6 @@
 <!-- One file of a solution, as a difference from the learner's. -->
 <script lang="ts">
-  import { findHunks, splitLines } from '../../../kubectl/print/unified-diff.ts';
+  import { findHunks, splitLines } from '../../../tools/kubectl/print/unified-diff.ts';
   import type { FileChange } from './file-changes.ts';
 
   interface Props {

@@ -1,10 +1,10 @@
 <!-- The text of a step that a lesson links to. The other lesson starts only on request. -->
 <script lang="ts">
   import { on } from 'svelte/events';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { loadAnyLesson } from '../../../lessons/index.ts';
   import { viewLesson } from '../../../lessons/render/view.ts';
   import { readOnlyRenderer } from '../../../lessons/review/card.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import Dialog from '../../common/Dialog.svelte';
   import StepText from '../content/StepText.svelte';
   import { parseHash } from '../session/lesson-url.ts';

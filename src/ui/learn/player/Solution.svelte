@@ -1,6 +1,6 @@
 <!-- "Show me": the question before a solution is revealed, the solution, and the choice to apply it. -->
 <script lang="ts">
-  import { trashLimits } from '../../../files/trash.ts';
+  import { trashLimits } from '../../../base/files/trash.ts';
   import type { SolutionView } from '../../../lessons/render/view.ts';
   import Icon from '../../common/Icon.svelte';
   import { reveal } from '../../common/reveal.ts';

@@ -4,7 +4,7 @@
 // window outlast the reload that leads to another lesson's sandbox.
 
 import { mount, unmount } from 'svelte';
-import { attempt } from '../../../lib/errors.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import type { LessonSession } from '../session/session.svelte.ts';
 import Notes from './PresenterNotes.svelte';
 

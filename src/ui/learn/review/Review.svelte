@@ -1,11 +1,11 @@
 <!-- A review: a few missed questions and tasks, one at a time. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { PublishedCourse } from '../../../lessons/courses/published.ts';
   import { loadAnyLesson } from '../../../lessons/index.ts';
   import { cardOf } from '../../../lessons/review/card.ts';
   import type { ReviewItem } from '../../../lessons/review/schedule.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import type { LessonSummary } from '../session/catalog.ts';
   import type { LessonSession } from '../session/session.svelte.ts';
   import { planReview } from './items.ts';

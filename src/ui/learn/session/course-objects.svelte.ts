@@ -1,11 +1,11 @@
 // Gives the sandbox the objects of the course's `manifests`, once for each cluster that the page runs.
 
+import { messageOf } from '../../../base/lib/errors.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
 import { ownIdPrefix } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { currentSandbox, readStored } from '../../../cluster/storage/index.ts';
 import { loadCourse } from '../../../lessons/courses/load.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
 import type { Features } from '../../state/features.ts';
 import { pause } from '../../state/page-time.ts';
 

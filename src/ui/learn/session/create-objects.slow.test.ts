@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { fetchAt } from '../../../client/rest/at-revision.ts';
+import { fetchAt } from '../../../kubernetes/client/rest/at-revision.ts';
 import { onSimulatedCluster, smallConfig } from '../../../lessons/testing/simulated.ts';
 import { Workspace } from '../../app/workspace.ts';
 import { createObjects } from './create-objects.ts';

@@ -1,10 +1,10 @@
 // Creates a course's objects with the page's kubectl. Only a course with `manifests` loads this.
 
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
 import { createCourseObjects } from '../../../lessons/courses/objects.ts';
 import { type CourseObject, objectName } from '../../../lessons/courses/published.ts';
 import { commandsFor } from '../../../lessons/verify/commands.ts';
+import { createKubeconfig } from '../../../tools/kubectl/kubeconfig.ts';
 import type { Features } from '../../state/features.ts';
 
 interface Options extends Pick<Features, 'commands'> {

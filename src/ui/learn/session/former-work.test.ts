@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { lessonStash } from '../../../base/files/path.ts';
 import { defaultClusterConfig, racksConfig } from '../../../cluster/config/config.ts';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
 import { requireSandbox } from '../../../cluster/storage/sandboxes/list.ts';
 import { readStored, writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
 import { stubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { addEntry } from '../../../cluster/storage/testing/entries.ts';
-import { lessonStash } from '../../../files/path.ts';
 import type { Lesson } from '../../../lessons/format/format.ts';
 import { planCluster } from '../../../lessons/runner/cluster-plan.ts';
 import { adoptSandbox, copyLessonFiles, findFormerWork } from '../../../lessons/sandboxes/former-work.ts';

@@ -1,8 +1,8 @@
 // Keeps learning paths saved for offline use: the default one, and those that the learner chose to save.
 
+import { reportDownload } from '../../../base/env/download-status.ts';
 import { OfflineContent, totalSize } from '../../../cluster/browser/offline-content.ts';
 import { importedLessons } from '../../../cluster/storage/index.ts';
-import { reportDownload } from '../../../env/download-status.ts';
 import type { PathName } from '../../../lessons/format/format.ts';
 import { lessonCatalog } from '../../../lessons/index.ts';
 import { maxAutomaticBytes, type OfflinePlan, OfflinePlanner } from '../../../lessons/offline/plan.ts';

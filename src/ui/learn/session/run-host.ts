@@ -1,15 +1,15 @@
 // What the lesson runner gets from the page: commands, storage, files and time.
 
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
+import { memoryFiles } from '../../../base/files/memory-files.ts';
+import { scriptMode } from '../../../base/files/mode.ts';
 import { siteCourse } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { currentSandbox } from '../../../cluster/storage/index.ts';
-import { dilatedClock } from '../../../env/dilation/clock.ts';
-import { memoryFiles } from '../../../files/memory-files.ts';
-import { scriptMode } from '../../../files/mode.ts';
-import { collect } from '../../../kubectl/collect.ts';
 import type { LessonFile } from '../../../lessons/format/format.ts';
 import { hostIn } from '../../../lessons/sandboxes/stored.ts';
 import type { ShellIo } from '../../../shell/command.ts';
+import { collect } from '../../../tools/kubectl/collect.ts';
 import { lessonUserAgent } from '../../rewind/marks.ts';
 import type { Features } from '../../state/features.ts';
 import type { KubectlModule } from '../../state/kubectl.ts';

@@ -1,6 +1,7 @@
 // The open lesson: opens it in its sandbox, runs it on the page's cluster and closes it.
 // Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
+import { messageOf } from '../../../base/lib/errors.ts';
 import { ownIdPrefix, siteCourse } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
@@ -10,7 +11,6 @@ import type { Answer } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import type { FormerWork } from '../../../lessons/sandboxes/former-work.ts';
 import type { PlacedLesson, Resumption } from '../../../lessons/sandboxes/placement.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
 import type { Features } from '../../state/features.ts';

@@ -1,6 +1,6 @@
+import { randomNameSuffix } from '../../../base/env/random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
 import { learnerSettings } from '../../../cluster/storage/index.ts';
-import { randomNameSuffix } from '../../../env/random.ts';
-import { systemRandom } from '../../../env/system-random.ts';
 
 /** The learner's ID, which distinguishes students with the same name. It is not a secret. */
 export function studentId(): string {

@@ -1,6 +1,6 @@
 // A fetch polyfill that sends requests through the preview.
 
-import { newResponse } from '../../../lib/http/new-response.ts';
+import { newResponse } from '../../../base/lib/http/new-response.ts';
 import type { FromFrame, ResponseMessage } from '../messages.ts';
 
 /** The channel to the preview. */

@@ -1,16 +1,16 @@
 // A simulated cluster that records its history as the page does, and can make and open copies.
 
 import { expect, onTestFinished } from 'vitest';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
+import { memoryFiles } from '../../../base/files/memory-files.ts';
+import { isYours } from '../../../base/trace/event.ts';
+import { History } from '../../../base/trace/history.ts';
 import { defaultClusterConfig } from '../../../cluster/config/config.ts';
 import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
 import type { RecipeSteps } from '../../../cluster/sandbox/sandbox-recipe.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { memoryFiles } from '../../../files/memory-files.ts';
-import { collect } from '../../../kubectl/collect.ts';
-import * as kubectlModule from '../../../kubectl/index.ts';
-import { createKubeconfig } from '../../../kubectl/kubeconfig.ts';
-import { isYours } from '../../../trace/event.ts';
-import { History } from '../../../trace/history.ts';
+import { collect } from '../../../tools/kubectl/collect.ts';
+import * as kubectlModule from '../../../tools/kubectl/index.ts';
+import { createKubeconfig } from '../../../tools/kubectl/kubeconfig.ts';
 import { markOf } from '../../rewind/marks.ts';
 import { contentsOf } from '../contents.ts';
 import { assembleCopy } from '../copy.ts';

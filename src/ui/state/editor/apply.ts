@@ -1,10 +1,10 @@
 // Runs kubectl for the editor's Apply and Delete. Captures Status responses to show errors at the offending field.
 
+import { shellQuote } from '../../../base/lib/shell-quote.ts';
 import type { KubectlResult } from '../../../cluster/cluster.ts';
-import type { Mistake } from '../../../kubectl/advice/index.ts';
-import type { Refusal } from '../../../kubectl/advice/server-errors.ts';
-import { shellQuote } from '../../../lib/shell-quote.ts';
-import { kustomizationFolder, toolHint } from '../../../manifests/tool-hint.ts';
+import type { Mistake } from '../../../tools/kubectl/advice/index.ts';
+import type { Refusal } from '../../../tools/kubectl/advice/server-errors.ts';
+import { kustomizationFolder, toolHint } from '../../../tools/manifests/tool-hint.ts';
 
 export interface Outcome {
   ok: boolean;
@@ -65,7 +65,7 @@ export async function applyOrDelete(
   if (hint) return { ok, done: [], failed: [hint], problems: [] };
   let hints: readonly string[] = [];
   if (!ok) {
-    const { addonHints } = await import('../../../kubectl/advice/addon-hints.ts');
+    const { addonHints } = await import('../../../tools/kubectl/advice/addon-hints.ts');
     hints = await addonHints({ fetch, realCluster }, args, result.stderr);
   }
   return {
@@ -87,8 +87,8 @@ async function problemsOf(
   succeeded: boolean,
   refusals: { refusal: Refusal; body: string }[],
 ): Promise<Mistake[]> {
-  if (!succeeded) return (await import('../../../kubectl/advice/advise.ts')).advise(text, refusals);
+  if (!succeeded) return (await import('../../../tools/kubectl/advice/advise.ts')).advise(text, refusals);
   return typographicQuotes.test(text)
-    ? (await import('../../../kubectl/advice/index.ts')).findLikelyMistakes(text)
+    ? (await import('../../../tools/kubectl/advice/index.ts')).findLikelyMistakes(text)
     : [];
 }

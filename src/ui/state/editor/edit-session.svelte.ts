@@ -1,12 +1,12 @@
 // A buffer that a command such as vi or `kubectl edit` waits for. The buffer is a temporary file in the editor.
 // Its unwritten changes are mirrored to a swap file, which outlives a reload or an interrupt.
 
-import { CliError } from '../../../command/errors.ts';
-import { nameOf, swapDirectory } from '../../../files/path.ts';
-import type { EditOptions } from '../../../kubectl/io.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { bufferOrigins } from '../../../manifests/buffer-names.ts';
+import { CliError } from '../../../base/command/errors.ts';
+import { nameOf, swapDirectory } from '../../../base/files/path.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { EditOptions } from '../../../tools/kubectl/io.ts';
+import { bufferOrigins } from '../../../tools/manifests/buffer-names.ts';
 import type { EditorFiles } from '../files/files.svelte.ts';
 
 /** As in Vim, the last line ends with a newline unless the buffer is empty. */

@@ -1,8 +1,8 @@
 // What other features and extensions can ask of the editor.
 
 import type { Component } from 'svelte';
-import type { Place } from '../../../kubectl/advice/locate.ts';
-import { messageOf } from '../../../lib/errors.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { Place } from '../../../tools/kubectl/advice/locate.ts';
 import { examMode } from '../exam-mode.svelte.ts';
 import type { Features } from '../features.ts';
 import type { Outcome } from './apply.ts';

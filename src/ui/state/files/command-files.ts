@@ -1,8 +1,8 @@
 // The file system as commands see it: the tree, overlaid with editor text that storage has refused.
 
-import type { Stats } from '../../../files/file-system.ts';
-import { absolute, basename, dirname, home, nameOf } from '../../../files/path.ts';
-import { type AsyncFileSystem, inFolder, type ShellFiles, shellFilesOf } from '../../../files/shell-files.ts';
+import type { Stats } from '../../../base/files/file-system.ts';
+import { absolute, basename, dirname, home, nameOf } from '../../../base/files/path.ts';
+import { type AsyncFileSystem, inFolder, type ShellFiles, shellFilesOf } from '../../../base/files/shell-files.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import type { PendingWrites } from './pending-writes.ts';
 

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { getOrInsert } from '../../../base/lib/maps.ts';
 import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
 import { redirectTo } from '../../../cluster/storage/sandboxes/navigation.ts';
 import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { addEntry } from '../../../cluster/storage/testing/entries.ts';
 import { openPage } from '../../../cluster/storage/testing/page.ts';
-import { FileTree } from '../../../files/file-tree.ts';
-import { pathOf } from '../../../files/path.ts';
-import { getOrInsert } from '../../../lib/maps.ts';
 import { syncDotfiles } from './dotfiles.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { giveLessonFiles } from './lesson-files.ts';

@@ -3,6 +3,11 @@
 // Invariants: a file is replaced only while it has the text that it was last synchronized with; a deletion stays in its
 // sandbox. A sandbox or lesson that has a different file keeps it to itself. A foreign sandbox takes no part.
 
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { sameBytes, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { checksum } from '../../../base/lib/encoding/checksum.ts';
+import { attempt } from '../../../base/lib/errors.ts';
 import {
   currentSandbox,
   getsLearnerProfile,
@@ -10,11 +15,6 @@ import {
   readStored,
   writeStored,
 } from '../../../cluster/storage/index.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import { pathOf } from '../../../files/path.ts';
-import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { checksum } from '../../../lib/encoding/checksum.ts';
-import { attempt } from '../../../lib/errors.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { fileOwners } from './lesson-files.ts';
 

@@ -1,6 +1,6 @@
 // A snapshot of one file, and the conversion between its bytes and the text that the editor shows.
 
-import { plainLines } from '../../../lib/encoding/text.ts';
+import { plainLines } from '../../../base/lib/encoding/text.ts';
 
 export const maxEditableBytes = 2_000_000;
 const lineWithEnding = /[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g;

@@ -1,8 +1,7 @@
 // The editor's reactive view of the sandbox's file tree. It adds the order of the files, the tabs and what was last
 // applied, which are settings of the sandbox.
 
-import { readStored, writeStored } from '../../../cluster/storage/index.ts';
-import { FileTree } from '../../../files/file-tree.ts';
+import { FileTree } from '../../../base/files/file-tree.ts';
 import {
   absolute,
   basename,
@@ -13,11 +12,12 @@ import {
   lessonStash,
   nameOf,
   pathOf,
-} from '../../../files/path.ts';
-import type { ShellFiles } from '../../../files/shell-files.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { checksum } from '../../../lib/encoding/checksum.ts';
-import { messageOf } from '../../../lib/errors.ts';
+} from '../../../base/files/path.ts';
+import type { ShellFiles } from '../../../base/files/shell-files.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { checksum } from '../../../base/lib/encoding/checksum.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { readStored, writeStored } from '../../../cluster/storage/index.ts';
 import { ownPaper } from '../exam-mode.svelte.ts';
 import { debounced, repeat } from '../page-time.ts';
 import { commandFiles } from './command-files.ts';

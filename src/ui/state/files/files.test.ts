@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { FileTree } from '../../../base/files/file-tree.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
 import { withSandboxFiles } from '../../../cluster/storage/files/files.ts';
 import { readStored, storedKeys, writeStored } from '../../../cluster/storage/sandboxes/settings.ts';
 import { stubBrowser, unstubBrowser } from '../../../cluster/storage/testing/browser.ts';
 import { openPage } from '../../../cluster/storage/testing/page.ts';
-import { FileTree } from '../../../files/file-tree.ts';
-import { pathOf } from '../../../files/path.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
 import { EditSession } from '../editor/edit-session.svelte.ts';
 import { EditorFiles } from './files.svelte.ts';
 import { giveLessonFiles } from './lesson-files.ts';

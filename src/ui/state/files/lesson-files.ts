@@ -3,9 +3,9 @@
 //
 // Invariant: files are moved, never replaced.
 
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import { dirname, home, lessonStash, pathOf } from '../../../base/files/path.ts';
 import { readStored, writeStored } from '../../../cluster/storage/index.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import { dirname, home, lessonStash, pathOf } from '../../../files/path.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { samples } from './samples.ts';
 

@@ -1,6 +1,6 @@
+import { FileTree } from '../../../base/files/file-tree.ts';
 import { siteCourse } from '../../../cluster/browser/site.ts';
 import { openSandboxFiles } from '../../../cluster/storage/index.ts';
-import { FileTree } from '../../../files/file-tree.ts';
 import { EditorFiles } from './files.svelte.ts';
 
 /**

@@ -1,12 +1,12 @@
 // The editor's writes that storage has not confirmed. The file tree undoes a write that storage refuses, so the text is
 // held here and retried. If it is still refused when the page closes, it waits in a journal for the next load.
 
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import { scriptMode } from '../../../base/files/mode.ts';
+import { nameOf, pathOf, unusedPath } from '../../../base/files/path.ts';
+import { sameBytes, toBytes } from '../../../base/lib/encoding/bytes.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
 import { unsavedEdits } from '../../../cluster/storage/index.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import { scriptMode } from '../../../files/mode.ts';
-import { nameOf, pathOf, unusedPath } from '../../../files/path.ts';
-import { sameBytes, toBytes } from '../../../lib/encoding/bytes.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import { pageNow } from '../page-time.ts';
 
 interface Write {

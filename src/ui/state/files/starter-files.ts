@@ -2,10 +2,10 @@
 //
 // Invariant: a file is given once. A later version replaces it only if the learner has not edited, moved or deleted it.
 
+import { scriptMode } from '../../../base/files/mode.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { checksum } from '../../../base/lib/encoding/checksum.ts';
 import { readStored, writeStored } from '../../../cluster/storage/index.ts';
-import { scriptMode } from '../../../files/mode.ts';
-import { pathOf } from '../../../files/path.ts';
-import { checksum } from '../../../lib/encoding/checksum.ts';
 import type { EditorFiles } from './files.svelte.ts';
 
 /** A setting of the sandbox: the checksum of each file as it was given. */

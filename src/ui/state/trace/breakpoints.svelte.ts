@@ -2,10 +2,10 @@
 // Invariant: any pause, including a breakpoint, cancels the target.
 
 import { SvelteMap } from 'svelte/reactivity';
+import { messageOf } from '../../../base/lib/errors.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
+import { type Stop, stopsAt } from '../../../base/trace/stops.ts';
 import { readStored, writeStored } from '../../../cluster/storage/index.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
-import { type Stop, stopsAt } from '../../../trace/stops.ts';
 import type { Features } from '../features.ts';
 
 type Dependencies = Pick<Features, 'commands' | 'connection'>;

@@ -1,6 +1,6 @@
 // The step that all views highlight, and the point in history up to which they draw.
 
-import type { UnplacedEvent } from '../../../trace/event.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
 import type { Past } from '../connection.svelte.ts';
 import type { Features } from '../features.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Intent } from '../../../env/intent.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
+import type { Intent } from '../../../base/env/intent.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
 import { compileCondition, convertCondition } from './expression.ts';
 
 const event: UnplacedEvent = {

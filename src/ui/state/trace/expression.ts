@@ -2,10 +2,10 @@
 //
 // This module loads only once a breakpoint has a condition. A condition that fails on a missing field does not match.
 
-import { type Compiled, CompileError, compile, environmentOf } from '../../../api/cel/index.ts';
-import { dynType, stringType } from '../../../api/cel/types.ts';
-import { fromJson } from '../../../api/cel/values.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
+import { type Compiled, CompileError, compile, environmentOf } from '../../../kubernetes/api/cel/index.ts';
+import { dynType, stringType } from '../../../kubernetes/api/cel/types.ts';
+import { fromJson } from '../../../kubernetes/api/cel/values.ts';
 
 const environment = environmentOf([
   ['component', stringType],

@@ -1,9 +1,9 @@
 // Pauses and resumes the cluster, and tracks its pending steps.
 
+import type { ConductorState } from '../../../base/trace/conductor.ts';
+import { isDecision } from '../../../base/trace/decisions.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { learnerSettings } from '../../../cluster/storage/index.ts';
-import type { ConductorState } from '../../../trace/conductor.ts';
-import { isDecision } from '../../../trace/decisions.ts';
 import type { Features } from '../features.ts';
 
 type Dependencies = Pick<Features, 'breakpoints' | 'connection' | 'layout' | 'timeline'>;

@@ -1,9 +1,9 @@
 // The timeline's state: its filter, and the event whose causes or effects are shown. rows.ts builds the rows.
 
 import { createSubscriber } from 'svelte/reactivity';
-import type { Gate } from '../../../env/trace.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
-import type { TraceLog } from '../../../trace/log.ts';
+import type { Gate } from '../../../base/env/trace.ts';
+import type { TraceEvent } from '../../../base/trace/event.ts';
+import type { TraceLog } from '../../../base/trace/log.ts';
 import { batchUpdate } from '../page-time.ts';
 
 const pageSize = 200;

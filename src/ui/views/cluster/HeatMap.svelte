@@ -1,7 +1,7 @@
 <!-- Draws a large number of pods as one clickable cell each, with its status as a shape and a colour. -->
 <script lang="ts">
   import { MediaQuery } from 'svelte/reactivity';
-  import type { Pod } from '../../../api/generated/types.ts';
+  import type { Pod } from '../../../kubernetes/api/generated/types.ts';
   import { counted } from '../../common/counted.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { PodTone } from '../../state/kube.ts';

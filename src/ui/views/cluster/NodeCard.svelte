@@ -1,7 +1,7 @@
 <!-- A node with its status, runtime and pods. -->
 <script lang="ts">
-  import type { Node as KubeNode } from '../../../api/generated/types.ts';
   import type { ProcessStatus } from '../../../cluster/cluster.ts';
+  import type { Node as KubeNode } from '../../../kubernetes/api/generated/types.ts';
   import Icon from '../../common/Icon.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { viewNode } from '../../state/kube.ts';

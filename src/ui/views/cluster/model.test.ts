@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { ageOf, viewPod } from '../../state/kube.ts';
 import { serverTrack, trackPath } from './geometry.svelte.ts';
 import { amount, blockOf } from './model.ts';

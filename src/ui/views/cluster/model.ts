@@ -1,6 +1,6 @@
 // Derives the cluster view's model from API objects: pod names, Service endpoints and node allocation.
 
-import type { EndpointSlice, Pod, Service } from '../../../api/generated/types.ts';
+import type { EndpointSlice, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { keyOf, type PodView, viewPod } from '../../state/kube.ts';
 
 export interface PodBlock {

@@ -20,7 +20,7 @@ import type {
   Service,
   StatefulSet,
   V2HorizontalPodAutoscaler,
-} from '../../../api/generated/types.ts';
+} from '../../../kubernetes/api/generated/types.ts';
 
 interface Kinds {
   ConfigMap: ConfigMap;

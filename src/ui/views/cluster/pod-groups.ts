@@ -1,6 +1,6 @@
 // Groups pods by node, namespace and owner, and picks a level of detail for their number.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { blockOf, type PodBlock } from './model.ts';
 
 /** 'blocks': each with its name. 'squares': one colour each, under the owner's name. 'heat': a field of points. */

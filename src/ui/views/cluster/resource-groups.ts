@@ -1,9 +1,9 @@
 // Summarizes each object other than a pod as a chip with a short status and its related pods.
 
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
-import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../../api/generated/types.ts';
+import { pushTo } from '../../../base/lib/maps.ts';
 import { selects } from '../../../explain/diagnose/network/policy-selector.ts';
-import { pushTo } from '../../../lib/maps.ts';
+import type { Pod, Service, V2HorizontalPodAutoscaler } from '../../../kubernetes/api/generated/types.ts';
 import type { Chip } from '../../common/chip.ts';
 import { counted } from '../../common/counted.ts';
 import { type KubeObject, keyOf } from '../../state/kube.ts';

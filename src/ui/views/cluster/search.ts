@@ -1,6 +1,6 @@
 // Searches the cluster view by name, kind, namespace, label, image, node, IP address or status.
 
-import type { Pod } from '../../../api/generated/types.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import type { Chip } from '../../common/chip.ts';
 import { blockOf } from './model.ts';
 

@@ -1,8 +1,8 @@
 <!-- Compacts etcd's history, after showing what will be lost. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { EtcdApi } from '../../../cluster/etcd-api.ts';
-  import { messageOf } from '../../../lib/errors.ts';
   import { counted } from '../../common/counted.ts';
   import Dialog from '../../common/Dialog.svelte';
   import { rewindOf } from '../../rewind/rewind.svelte.ts';

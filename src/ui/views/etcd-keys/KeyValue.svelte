@@ -1,7 +1,7 @@
 <!-- A version's differences from the previous one, and its value. A Secret stays hidden until it is revealed. -->
 <script lang="ts">
-  import { bytesOfBinary } from '../../../lib/encoding/bytes.ts';
-  import { formatValue } from '../../../lib/field-changes.ts';
+  import { bytesOfBinary } from '../../../base/lib/encoding/bytes.ts';
+  import { formatValue } from '../../../base/lib/field-changes.ts';
   import { counted } from '../../common/counted.ts';
   import { download } from '../../common/download.ts';
   import YamlView from '../../common/yaml/YamlView.svelte';

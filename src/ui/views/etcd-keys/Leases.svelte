@@ -1,6 +1,6 @@
 <!-- etcd's leases, with their remaining TTL and attached keys. -->
 <script lang="ts">
-  import { messageOf } from '../../../lib/errors.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import { ActionError } from '../../state/action-error.svelte.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { KeyBrowser } from './key-browser.svelte.ts';

@@ -2,9 +2,9 @@
 
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import { etcdApi, utf8ToBytes } from '../../../cluster/etcd-api.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { Features } from '../../state/features.ts';
 import type { ObjectKey } from '../../state/kube.ts';
 import { objectPath } from '../../state/object-path.ts';

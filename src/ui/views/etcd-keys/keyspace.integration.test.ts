@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
 import { etcdApi } from '../../../cluster/etcd-api.ts';
 import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
 import { readHistory } from './history.ts';
 import { findEntry, Keyspace } from './keyspace.ts';
 

@@ -3,9 +3,9 @@
 // After the first paged list, a read fetches only the keys modified since the last one. Deletions come from a watch.
 // Invariant: an incremental result is used only if it has as many keys as etcd counts; otherwise all are listed again.
 
+import { messageOf } from '../../../base/lib/errors.ts';
+import { lowerBound } from '../../../base/lib/key-index.ts';
 import type { EtcdApi, KeyValue } from '../../../cluster/etcd-api.ts';
-import { messageOf } from '../../../lib/errors.ts';
-import { lowerBound } from '../../../lib/key-index.ts';
 import { namespaceOfKey } from './registry-keys.ts';
 
 export interface KeyEntry {

@@ -1,9 +1,9 @@
 // Maps between Kubernetes objects and their keys: /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME.
 
-import { storagePrefixOf } from '../../../api/endpoints/storage-prefix.ts';
-import { splitKind } from '../../../api/qualified-kind.ts';
-import { resources } from '../../../api/resources.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
 import { utf8ToBytes } from '../../../cluster/etcd-api.ts';
+import { storagePrefixOf } from '../../../kubernetes/api/endpoints/storage-prefix.ts';
+import { resources } from '../../../kubernetes/api/resources.ts';
 import type { ObjectKey } from '../../state/kube.ts';
 
 /** Undefined for cluster-scoped objects and other keys. */

@@ -1,6 +1,6 @@
 // Timeouts and polling outside cluster time, because etcd's own timeouts stop while the cluster is paused.
 
-import { dilatedClock } from '../../../env/dilation/clock.ts';
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
 import { repeat } from '../../state/page-time.ts';
 
 export async function withTimeout<T>(

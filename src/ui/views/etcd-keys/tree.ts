@@ -1,8 +1,8 @@
 // The visible rows of the prefix tree. etcd's keyspace is flat: a prefix is a range of the sorted keys, found by
 // binary search.
 
+import { lowerBound } from '../../../base/lib/key-index.ts';
 import { prefixRangeEnd } from '../../../cluster/etcd-api.ts';
-import { lowerBound } from '../../../lib/key-index.ts';
 import type { KeyEntry } from './keyspace.ts';
 import { printable } from './values.ts';
 

@@ -1,11 +1,11 @@
 // Formats and compares etcd's keys and values, which are arbitrary bytes.
 
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { bytesOfBinary, hexOf } from '../../../base/lib/encoding/bytes.ts';
+import { attempt } from '../../../base/lib/errors.ts';
+import { type FieldChange, fieldChanges } from '../../../base/lib/field-changes.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import { bytesToUtf8 } from '../../../cluster/etcd-api.ts';
-import { bytesOfBinary, hexOf } from '../../../lib/encoding/bytes.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { type FieldChange, fieldChanges } from '../../../lib/field-changes.ts';
-import { isObject } from '../../../lib/is-object.ts';
 import type { ObjectKey } from '../../state/kube.ts';
 
 /** Larger values are shown only in part. */

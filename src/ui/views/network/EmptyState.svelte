@@ -1,6 +1,6 @@
 <!-- Says how to make a first trace, or why the chosen pod cannot be traced. -->
 <script lang="ts">
-  import type { Pod } from '../../../api/generated/types.ts';
+  import type { Pod } from '../../../kubernetes/api/generated/types.ts';
   import { useFeatures } from '../../state/features.ts';
 
   interface Props {

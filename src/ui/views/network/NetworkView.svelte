@@ -3,10 +3,10 @@
 -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import type { Pod } from '../../../api/generated/types.ts';
+  import { messageOf } from '../../../base/lib/errors.ts';
   import type { Cluster } from '../../../cluster/cluster.ts';
   import { tracePacketPath } from '../../../explain/packet-path/index.ts';
-  import { messageOf } from '../../../lib/errors.ts';
+  import type { Pod } from '../../../kubernetes/api/generated/types.ts';
   import { download } from '../../common/download.ts';
   import { viewZoom } from '../../common/graph/view-zoom.ts';
   import Icon from '../../common/Icon.svelte';

@@ -1,6 +1,6 @@
 // The pods and destinations that the form offers.
 
-import type { Pod, Service } from '../../../api/generated/types.ts';
+import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 
 interface Destination {
   /** The address, in the form that `trace` accepts. */

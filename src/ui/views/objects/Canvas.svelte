@@ -1,8 +1,8 @@
 <!-- Draws a graph, with the current step's actor, reads and writes as tags on its cards. -->
 <script lang="ts">
-  import { qualifiedKind } from '../../../api/qualified-kind.ts';
-  import type { ObjectReference } from '../../../env/trace.ts';
-  import { isYours } from '../../../trace/event.ts';
+  import type { ObjectReference } from '../../../base/env/trace.ts';
+  import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+  import { isYours } from '../../../base/trace/event.ts';
   import PanZoom from '../../common/graph/PanZoom.svelte';
   import { reveal } from '../../common/reveal.ts';
   import { useFeatures } from '../../state/features.ts';

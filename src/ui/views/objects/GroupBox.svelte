@@ -2,7 +2,7 @@
   Pods or other similar objects in a box of constant size: as rows, then as smaller tiles, then as counts by status.
 -->
 <script lang="ts">
-  import type { Pod } from '../../../api/generated/types.ts';
+  import type { Pod } from '../../../kubernetes/api/generated/types.ts';
   import { glyphs } from '../../common/tone-glyphs.ts';
   import { useFeatures } from '../../state/features.ts';
   import type { Highlight } from './highlights.ts';

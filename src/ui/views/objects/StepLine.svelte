@@ -1,8 +1,8 @@
 <!-- The current step in one line, which also covers objects that the graph does not show. -->
 <script lang="ts">
+  import { describeIntents } from '../../../base/trace/intent-text.ts';
   import { objectOf } from '../../../explain/narrate/names.ts';
   import { describeObserved } from '../../../explain/narrate/observations.ts';
-  import { describeIntents } from '../../../trace/intent-text.ts';
   import NamedText from '../../common/NamedText.svelte';
   import { type Activity, describeWrites } from './activity.ts';
   import { kindLabel } from './summary.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { UnplacedEvent } from '../../../trace/event.ts';
-import { TraceLog } from '../../../trace/log.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
+import { TraceLog } from '../../../base/trace/log.ts';
 import { activityOf, describeWrites } from './activity.ts';
 import { writtenFields } from './written-fields.ts';
 

@@ -1,13 +1,13 @@
 // A step's actor, reads and writes, from the trace.
 
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import type { ObjectReference } from '../../../env/trace.ts';
-import type { Access, PlannedWrite } from '../../../env/trace-payloads/access.ts';
+import type { ObjectReference } from '../../../base/env/trace.ts';
+import type { Access, PlannedWrite } from '../../../base/env/trace-payloads/access.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
+import { controllerOf, userOf } from '../../../base/trace/fields.ts';
+import { intentOf } from '../../../base/trace/intents.ts';
+import type { TraceLog } from '../../../base/trace/log.ts';
 import { controllerName, describeUser } from '../../../explain/narrate/names.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
-import { controllerOf, userOf } from '../../../trace/fields.ts';
-import { intentOf } from '../../../trace/intents.ts';
-import type { TraceLog } from '../../../trace/log.ts';
 import { counted } from '../../common/counted.ts';
 import type { ObjectKey } from '../../state/kube.ts';
 import type { CurrentStep } from '../../state/trace/current-step.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import { buildGraph } from './graph.ts';
 import { applicationsOf } from './grouping.ts';

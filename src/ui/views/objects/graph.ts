@@ -2,14 +2,14 @@
 //
 // Invariant: a workload's pods are one node, which exists even when empty, so pods do not change the graph's shape.
 
-import type { EndpointSlice, Pod, PodTemplateSpec } from '../../../api/generated/types.ts';
-import { isPodTerminal } from '../../../api/helpers/phase.ts';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
-import { formatSelector, selectorMatches } from '../../../api/selection/labels.ts';
-import { objectKey } from '../../../manifests/object.ts';
-import { objectReferences, podDataReferences, podOf } from '../../../manifests/references/rules.ts';
-import { Field } from '../../../manifests/rules/field.ts';
-import { lacksPart, type NameReference, type SelectorReference } from '../../../manifests/rules/reference.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+import type { EndpointSlice, Pod, PodTemplateSpec } from '../../../kubernetes/api/generated/types.ts';
+import { isPodTerminal } from '../../../kubernetes/api/helpers/phase.ts';
+import { formatSelector, selectorMatches } from '../../../kubernetes/api/selection/labels.ts';
+import { objectKey } from '../../../tools/manifests/object.ts';
+import { objectReferences, podDataReferences, podOf } from '../../../tools/manifests/references/rules.ts';
+import { Field } from '../../../tools/manifests/rules/field.ts';
+import { lacksPart, type NameReference, type SelectorReference } from '../../../tools/manifests/rules/reference.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import { groupSimilar } from './grouping.ts';
 import { podOwnerKinds } from './summary.ts';

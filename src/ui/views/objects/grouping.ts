@@ -1,6 +1,6 @@
 // Keeps large graphs legible: merges similar objects into groups, and splits a graph into applications.
 
-import { byRevision } from '../../../api/helpers/deployment-revision.ts';
+import { byRevision } from '../../../kubernetes/api/helpers/deployment-revision.ts';
 import { indirectPodOwnerKinds } from './summary.ts';
 import { type GraphEdge, type GraphNode, type ObjectGraph, reachable } from './types.ts';
 

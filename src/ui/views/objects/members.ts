@@ -1,7 +1,7 @@
 // The members of a group, and their positions in its box.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { glyphs } from '../../common/tone-glyphs.ts';
 import { type KubeObject, type PodTone, viewPod } from '../../state/kube.ts';
 import { compareText } from './grouping.ts';

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { Pod, ReplicaSet } from '../../../api/generated/types.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
-import { describeIntents } from '../../../trace/intent-text.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
+import { describeIntents } from '../../../base/trace/intent-text.ts';
+import type { Pod, ReplicaSet } from '../../../kubernetes/api/generated/types.ts';
 import { rewindOf } from '../../rewind/rewind.svelte.ts';
 import { ownedBy } from '../../state/kube.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../../testing/real-cluster.ts';

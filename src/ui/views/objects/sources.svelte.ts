@@ -1,8 +1,8 @@
 // The graph's input: the page's lists, and a watch of each custom resource kind for as long as the view is mounted.
 
 import { untrack } from 'svelte';
-import type { CustomResourceDefinition } from '../../../api/generated/types.ts';
-import { qualifiedKind } from '../../../api/qualified-kind.ts';
+import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
+import type { CustomResourceDefinition } from '../../../kubernetes/api/generated/types.ts';
 import type { Past } from '../../state/connection.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import type { KubeObject } from '../../state/kube.ts';

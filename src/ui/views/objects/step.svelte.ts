@@ -1,7 +1,7 @@
 // The activity of the current step, with the fields of its committed updates read from etcd's history.
 
 import { untrack } from 'svelte';
-import { fetchAt } from '../../../client/rest/at-revision.ts';
+import { fetchAt } from '../../../kubernetes/client/rest/at-revision.ts';
 import type { Features } from '../../state/features.ts';
 import { objectPath } from '../../state/object-path.ts';
 import { currentStep } from '../../state/trace/current-step.ts';

@@ -1,15 +1,15 @@
 // What a node's card says, including desired beside actual state. Pods are counted, because a status can be stale.
 
-import type * as api from '../../../api/generated/types.ts';
-import { revisionOf } from '../../../api/helpers/deployment-revision.ts';
-import { isPodTerminal } from '../../../api/helpers/phase.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { splitKind } from '../../../api/qualified-kind.ts';
-import { formatLabels } from '../../../api/selection/labels.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
+import { splitKind } from '../../../base/lib/qualified-kind.ts';
 import { addonDisplayNames } from '../../../explain/addons/registry.ts';
-import { isObject } from '../../../lib/is-object.ts';
-import { Field } from '../../../manifests/rules/field.ts';
-import { dataKeys } from '../../../manifests/rules/reference.ts';
+import type * as api from '../../../kubernetes/api/generated/types.ts';
+import { revisionOf } from '../../../kubernetes/api/helpers/deployment-revision.ts';
+import { isPodTerminal } from '../../../kubernetes/api/helpers/phase.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { formatLabels } from '../../../kubernetes/api/selection/labels.ts';
+import { Field } from '../../../tools/manifests/rules/field.ts';
+import { dataKeys } from '../../../tools/manifests/rules/reference.ts';
 import { uiAddons } from '../../addons/registry.ts';
 import { counted } from '../../common/counted.ts';
 import type { KubeObject } from '../../state/kube.ts';

@@ -1,6 +1,6 @@
 // The object graph's nodes and edges.
 
-import type { Relation } from '../../../manifests/rules/reference.ts';
+import type { Relation } from '../../../tools/manifests/rules/reference.ts';
 import type { KubeObject, ObjectKey } from '../../state/kube.ts';
 
 /** Objects by qualified kind. A kind that is absent has not been loaded, so nothing of it is known to be missing. */

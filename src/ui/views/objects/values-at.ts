@@ -1,4 +1,4 @@
-import { isObject } from '../../../lib/is-object.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 
 /** The values at a dotted path, through any arrays. A custom resource can have any shape. */
 export function valuesAt(root: unknown, path: string): unknown[] {

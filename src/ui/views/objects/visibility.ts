@@ -1,8 +1,8 @@
 // Chooses the objects that the graph shows.
 
 import { rootCertificateConfigMaps } from '../../../addons/system-namespaces.ts';
-import type { ReplicaSet } from '../../../api/generated/types.ts';
-import { byRevision } from '../../../api/helpers/deployment-revision.ts';
+import type { ReplicaSet } from '../../../kubernetes/api/generated/types.ts';
+import { byRevision } from '../../../kubernetes/api/helpers/deployment-revision.ts';
 import type { KubeObject } from '../../state/kube.ts';
 import type { Objects } from './types.ts';
 

@@ -1,7 +1,7 @@
 // Finds the fields that a committed update changed, by comparing the object's two revisions.
 
-import { type FieldChange, fieldChanges, formatValue } from '../../../lib/field-changes.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import { type FieldChange, fieldChanges, formatValue } from '../../../base/lib/field-changes.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import type { Write } from './activity.ts';
 
 const maxValueLength = 28;

@@ -1,7 +1,7 @@
 <!-- The members' logs, one row each, aligned by index. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { qualifiedKind } from '../../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
   import type { EntrySummary } from '../../../cluster/cluster.ts';
   import { useFeatures } from '../../state/features.ts';
   import { type Column, type ColumnOptions, gapWidth } from './columns.ts';

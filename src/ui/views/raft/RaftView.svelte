@@ -1,7 +1,7 @@
 <!-- The Raft view: its controls, the members with their messages, and their logs. -->
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { qualifiedKind } from '../../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
   import type { Cluster, EntrySummary } from '../../../cluster/cluster.ts';
   import { announceChanges } from '../../common/announce-changes.svelte.ts';
   import { viewZoom } from '../../common/graph/view-zoom.ts';

@@ -1,7 +1,7 @@
 // The frames that the Raft view has recorded, and what the trace can tell about times when it was closed.
 
+import type { TraceEvent } from '../../../base/trace/event.ts';
 import type { EntrySummary } from '../../../cluster/cluster.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
 import type { Past } from '../../state/connection.svelte.ts';
 import { type Frame, type Member, unknownMember } from './frame.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { TraceEvent } from '../../../base/trace/event.ts';
 import type { EntrySummary } from '../../../cluster/cluster.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
 import { type ColumnOptions, chooseColumns } from './columns.ts';
 import { describeChanges, describeDelivery } from './describe.ts';
 import { type Frame, type Member, type Message, progressOf, unknownMember } from './frame.ts';

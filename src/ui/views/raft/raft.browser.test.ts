@@ -3,7 +3,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { etcdApi } from '../../../cluster/etcd-api.ts';
-import type { MemberInspection } from '../../../etcd/server/inspect.ts';
+import type { MemberInspection } from '../../../kubernetes/etcd/server/inspect.ts';
 import { rewindOf } from '../../rewind/rewind.svelte.ts';
 import { pause } from '../../state/page-time.ts';
 import { openRealPage, type RealPage, startTimeoutMs } from '../../testing/real-cluster.ts';

@@ -3,8 +3,8 @@
 //
 // Invariant: members hold their messages only while a session is open and the cluster is paused.
 
+import { messageOf } from '../../../base/lib/errors.ts';
 import type { Cluster, RaftRequest } from '../../../cluster/cluster.ts';
-import { messageOf } from '../../../lib/errors.ts';
 import type { FaultControls } from '../../state/faults.svelte.ts';
 import { pause, repeat } from '../../state/page-time.ts';
 import { demoKey, describeChanges, describeDelivery } from './describe.ts';

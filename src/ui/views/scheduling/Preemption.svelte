@@ -1,6 +1,6 @@
 <!-- The nodes that preemption evaluated, with the pods that it would delete on each. -->
 <script lang="ts">
-  import type { PreemptionRecord } from '../../../env/trace-payloads/scheduling.ts';
+  import type { PreemptionRecord } from '../../../base/env/trace-payloads/scheduling.ts';
   import { counted } from '../../common/counted.ts';
   import { describeCandidate } from './summary.ts';
   import { nodeNames } from './table.ts';

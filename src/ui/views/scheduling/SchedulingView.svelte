@@ -1,7 +1,7 @@
 <!-- Shows one scheduling attempt of one pod: that of the current step, the selected pod, or else the latest. -->
 <script lang="ts">
   import { onDestroy, untrack } from 'svelte';
-  import type { Pod } from '../../../api/generated/types.ts';
+  import type { Pod } from '../../../kubernetes/api/generated/types.ts';
   import NamedText from '../../common/NamedText.svelte';
   import Diagnosis from '../../diagnosis/Diagnosis.svelte';
   import { clockTime } from '../../rewind/times.ts';

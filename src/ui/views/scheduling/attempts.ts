@@ -1,10 +1,10 @@
 // Reads a pod's scheduling attempts from the trace.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { CycleRecord, FailureRecord } from '../../../env/trace-payloads/scheduling.ts';
-import type { TraceEvent, UnplacedEvent } from '../../../trace/event.ts';
-import { intentOf } from '../../../trace/intents.ts';
-import type { TraceLog } from '../../../trace/log.ts';
+import type { CycleRecord, FailureRecord } from '../../../base/env/trace-payloads/scheduling.ts';
+import type { TraceEvent, UnplacedEvent } from '../../../base/trace/event.ts';
+import { intentOf } from '../../../base/trace/intents.ts';
+import type { TraceLog } from '../../../base/trace/log.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 
 /** One attempt, or consecutive attempts with identical records. */
 export interface Attempt {

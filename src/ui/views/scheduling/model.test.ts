@@ -1,15 +1,15 @@
 // The view's model, over records from the real scheduling algorithm.
 
 import { describe, expect, test, vi } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
-import type { TraceRecord } from '../../../env/trace.ts';
-import type { FailureRecord } from '../../../env/trace-payloads/scheduling.ts';
-import { readSchedulerConfiguration } from '../../../scheduler/config/read.ts';
-import { CycleState } from '../../../scheduler/framework/types.ts';
-import { preemptionRecord } from '../../../scheduler/plugins/defaultpreemption/record.ts';
-import { cycleRecord } from '../../../scheduler/scheduling/record.ts';
-import { newFixture, node, pod, type SchedulerFixture } from '../../../scheduler/testing/fixture.ts';
-import { TraceLog } from '../../../trace/log.ts';
+import type { TraceRecord } from '../../../base/env/trace.ts';
+import type { FailureRecord } from '../../../base/env/trace-payloads/scheduling.ts';
+import { TraceLog } from '../../../base/trace/log.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { readSchedulerConfiguration } from '../../../kubernetes/scheduler/config/read.ts';
+import { CycleState } from '../../../kubernetes/scheduler/framework/types.ts';
+import { preemptionRecord } from '../../../kubernetes/scheduler/plugins/defaultpreemption/record.ts';
+import { cycleRecord } from '../../../kubernetes/scheduler/scheduling/record.ts';
+import { newFixture, node, pod, type SchedulerFixture } from '../../../kubernetes/scheduler/testing/fixture.ts';
 import { attemptLabel, attemptsOf, isSchedulingEvent } from './attempts.ts';
 import { listPods, podState, searchPods } from './pods.ts';
 import {

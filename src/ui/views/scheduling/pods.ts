@@ -1,7 +1,7 @@
 // The pods that the scheduling view offers.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
+import type { TraceEvent } from '../../../base/trace/event.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 
 export interface PodEntry {
   uid: string;

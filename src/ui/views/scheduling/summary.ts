@@ -1,8 +1,8 @@
 // The sentences of the scheduling view: the outcome of an attempt, its text form, and why a pod has no attempt.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import type { PreemptionCandidate } from '../../../env/trace-payloads/scheduling.ts';
+import type { PreemptionCandidate } from '../../../base/env/trace-payloads/scheduling.ts';
 import { formatList } from '../../../explain/explanation.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { counted } from '../../common/counted.ts';
 import type { Attempt } from './attempts.ts';
 import { feasibleCount, formatScore, nodeNames, pluginLabel, type Row, type Table } from './table.ts';

@@ -1,6 +1,6 @@
 // Expands the record of a scheduling cycle into a table of nodes by plugins.
 
-import type { CycleRecord, NodeScore, Rejection } from '../../../env/trace-payloads/scheduling.ts';
+import type { CycleRecord, NodeScore, Rejection } from '../../../base/env/trace-payloads/scheduling.ts';
 import { formatList } from '../../../explain/explanation.ts';
 import { counted } from '../../common/counted.ts';
 

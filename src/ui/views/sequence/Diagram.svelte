@@ -1,7 +1,7 @@
 <!-- The scrolling figure, as a list box with one option for each row. Only rows near the viewport are in the DOM. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { qualifiedKind } from '../../../api/qualified-kind.ts';
+  import { qualifiedKind } from '../../../base/lib/qualified-kind.ts';
   import type { Row } from '../../../explain/sequence/rows.ts';
   import type { Sequence } from '../../../explain/sequence/sequence.ts';
   import { describeRow, labelOf, remarksOf } from '../../../explain/sequence/text.ts';

@@ -1,8 +1,8 @@
 <!-- The Sequence view: the choice of action and detail, the diagram or its text form, and the exports. -->
 <script lang="ts">
+  import { pluralize } from '../../../base/lib/pluralize.ts';
   import { describeRow, toMermaid } from '../../../explain/sequence/text.ts';
   import { actionTitle } from '../../../explain/sequence/trace-index.ts';
-  import { pluralize } from '../../../lib/pluralize.ts';
   import { download } from '../../common/download.ts';
   import Menu from '../../common/Menu.svelte';
   import NamedText from '../../common/NamedText.svelte';

@@ -1,13 +1,13 @@
 // Keeps the sequence diagram up to date with the trace, the current step and the user's choices.
 
 import { untrack } from 'svelte';
+import type { TraceEvent } from '../../../base/trace/event.ts';
+import type { TraceLog } from '../../../base/trace/log.ts';
 import { attribute } from '../../../explain/sequence/attribution.ts';
 import type { Row } from '../../../explain/sequence/rows.ts';
 import type { Detail } from '../../../explain/sequence/selection.ts';
 import { buildSequence, locate, rowOf } from '../../../explain/sequence/sequence.ts';
 import { TraceIndex } from '../../../explain/sequence/trace-index.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
-import type { TraceLog } from '../../../trace/log.ts';
 import type { Features } from '../../state/features.ts';
 import { later, pageNow } from '../../state/page-time.ts';
 import { currentStep } from '../../state/trace/current-step.ts';

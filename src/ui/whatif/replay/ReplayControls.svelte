@@ -1,7 +1,7 @@
 <!-- Says what a replay is about and how far it has come, and has its buttons. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { Cause } from '../../../whatif/causes/cause.ts';
+  import type { Cause } from '../../../experiments/whatif/causes/cause.ts';
   import { announce } from '../../common/announce.ts';
   import Icon from '../../common/Icon.svelte';
   import NamedText from '../../common/NamedText.svelte';

@@ -1,7 +1,7 @@
 <!-- The causes of a replay's outcome, the limits of its model, and what becomes of its sandbox. -->
 <script lang="ts">
   import { keepSandbox } from '../../../cluster/storage/index.ts';
-  import type { Cause } from '../../../whatif/causes/cause.ts';
+  import type { Cause } from '../../../experiments/whatif/causes/cause.ts';
   import NamedText from '../../common/NamedText.svelte';
   import { disposalOf } from '../../sandboxes/disposal.ts';
   import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';

@@ -1,6 +1,6 @@
 <!-- How far a replay has come and, after the disruption, the present state of its Service or workload. -->
 <script lang="ts">
-  import { objectText } from '../../../whatif/text/names.ts';
+  import { objectText } from '../../../experiments/whatif/text/names.ts';
   import { announceChanges } from '../../common/announce-changes.svelte.ts';
   import NamedText from '../../common/NamedText.svelte';
   import { sandboxes } from '../../sandboxes/sandboxes.svelte.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Cell } from '../../../whatif/report.ts';
-import { serviceNamed } from '../../../whatif/testing/reports.ts';
+import type { Cell } from '../../../experiments/whatif/report.ts';
+import { serviceNamed } from '../../../experiments/whatif/testing/reports.ts';
 import { down, lostEndpoint, reappliedReplicas } from '../testing/runs.ts';
 import { describeReplay, measuredText, totalsText } from './describe.ts';
 import type { LiveState } from './live-outcome.ts';

@@ -1,16 +1,16 @@
 // The words of a replay's banner and title.
 
-import { pluralize } from '../../../lib/pluralize.ts';
-import type { Cause } from '../../../whatif/causes/cause.ts';
-import { causeText } from '../../../whatif/causes/types/index.ts';
-import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
-import type { Outcome, Verdict } from '../../../whatif/report.ts';
-import { adviceWords } from '../../../whatif/text/advice-text.ts';
-import { conditionText, dropText, outcomeText } from '../../../whatif/text/cell-text.ts';
-import { fieldText } from '../../../whatif/text/field-text.ts';
-import { modelText } from '../../../whatif/text/model-text.ts';
-import { disruptionsText, objectText } from '../../../whatif/text/names.ts';
-import { shownCauses } from '../../../whatif/text/shown-causes.ts';
+import { pluralize } from '../../../base/lib/pluralize.ts';
+import type { Cause } from '../../../experiments/whatif/causes/cause.ts';
+import { causeText } from '../../../experiments/whatif/causes/types/index.ts';
+import type { RefusedEviction } from '../../../experiments/whatif/experiment/evictions.ts';
+import type { Outcome, Verdict } from '../../../experiments/whatif/report.ts';
+import { adviceWords } from '../../../experiments/whatif/text/advice-text.ts';
+import { conditionText, dropText, outcomeText } from '../../../experiments/whatif/text/cell-text.ts';
+import { fieldText } from '../../../experiments/whatif/text/field-text.ts';
+import { modelText } from '../../../experiments/whatif/text/model-text.ts';
+import { disruptionsText, objectText } from '../../../experiments/whatif/text/names.ts';
+import { shownCauses } from '../../../experiments/whatif/text/shown-causes.ts';
 import type { LiveState } from './live-outcome.ts';
 import type { ReplayPlan } from './plan.ts';
 

@@ -1,10 +1,10 @@
 // Recognizes the learner's edits in a replay. Each one makes the sandbox permanent, so a doubtful case counts as one.
 
+import type { FileTree } from '../../../base/files/file-tree.ts';
+import type { UnplacedEvent } from '../../../base/trace/event.ts';
 import { installerUser, policyUser } from '../../../cluster/config/plan.ts';
 import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
 import { unsavedEdits } from '../../../cluster/storage/index.ts';
-import type { FileTree } from '../../../files/file-tree.ts';
-import type { UnplacedEvent } from '../../../trace/event.ts';
 import { isSynchronizedDotfile } from '../../state/files/dotfiles.ts';
 
 const builtInUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;

@@ -4,14 +4,14 @@
 // Samples can miss work, and a replay cuts retries short, so it cannot be as sure as its experiment that a state lasts.
 // Invariant: it ends early only as its cell did, and waits at least as long for a recovery as the cell needed.
 
-import { noticeMs } from '../../../env/heartbeat.ts';
-import { Activity, isHealthy } from '../../../whatif/experiment/activity.ts';
-import type { Injection } from '../../../whatif/experiment/disrupt.ts';
-import { lossesOf } from '../../../whatif/experiment/losses.ts';
-import type { Meter, TrackedPod } from '../../../whatif/experiment/meter.ts';
-import type { Measurement } from '../../../whatif/experiment/timeline.ts';
-import { horizonMs } from '../../../whatif/report.ts';
-import { slotOf } from '../../../whatif/simulation/cycles.ts';
+import { noticeMs } from '../../../base/env/heartbeat.ts';
+import { Activity, isHealthy } from '../../../experiments/whatif/experiment/activity.ts';
+import type { Injection } from '../../../experiments/whatif/experiment/disrupt.ts';
+import { lossesOf } from '../../../experiments/whatif/experiment/losses.ts';
+import type { Meter, TrackedPod } from '../../../experiments/whatif/experiment/meter.ts';
+import type { Measurement } from '../../../experiments/whatif/experiment/timeline.ts';
+import { horizonMs } from '../../../experiments/whatif/report.ts';
+import { slotOf } from '../../../experiments/whatif/simulation/cycles.ts';
 import type { LiveJudge } from './live-judge.ts';
 import type { ReplayPlan } from './plan.ts';
 

@@ -1,17 +1,23 @@
 // Judges a replay's column as an experiment would if it ended now. The cell's verdict plays no part in that.
 
-import { type KubernetesObject, pods, type Resource, type RestClient, SharedInformer } from '../../../client/index.ts';
-import type { Clock } from '../../../env/clock.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { silentTrace } from '../../../env/trace.ts';
-import { DesiredState } from '../../../whatif/experiment/desired-state.ts';
-import { cyclesOf, judge, judgeAtStart, unevictedPods } from '../../../whatif/experiment/judge.ts';
-import { lossesOf } from '../../../whatif/experiment/losses.ts';
-import type { Meter } from '../../../whatif/experiment/meter.ts';
-import { rolledOutBy } from '../../../whatif/experiment/releases.ts';
-import type { Measurement } from '../../../whatif/experiment/timeline.ts';
-import { keyOf } from '../../../whatif/scenario.ts';
-import { CycleDetector, minTurns } from '../../../whatif/simulation/cycles.ts';
+import type { Clock } from '../../../base/env/clock.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { silentTrace } from '../../../base/env/trace.ts';
+import { DesiredState } from '../../../experiments/whatif/experiment/desired-state.ts';
+import { cyclesOf, judge, judgeAtStart, unevictedPods } from '../../../experiments/whatif/experiment/judge.ts';
+import { lossesOf } from '../../../experiments/whatif/experiment/losses.ts';
+import type { Meter } from '../../../experiments/whatif/experiment/meter.ts';
+import { rolledOutBy } from '../../../experiments/whatif/experiment/releases.ts';
+import type { Measurement } from '../../../experiments/whatif/experiment/timeline.ts';
+import { keyOf } from '../../../experiments/whatif/scenario.ts';
+import { CycleDetector, minTurns } from '../../../experiments/whatif/simulation/cycles.ts';
+import {
+  type KubernetesObject,
+  pods,
+  type Resource,
+  type RestClient,
+  SharedInformer,
+} from '../../../kubernetes/client/index.ts';
 import type { Commands } from './live-activity.ts';
 import { type ReplayPlan, showsCycle } from './plan.ts';
 

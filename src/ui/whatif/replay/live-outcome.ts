@@ -3,6 +3,16 @@
 // An experiment sees every change at its exact time. This takes samples, so its durations are approximate, and more so
 // during a fast-forward.
 
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { canServe } from '../../../cluster/availability.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { Meter, type Snapshot } from '../../../experiments/whatif/experiment/meter.ts';
+import { servingTime } from '../../../experiments/whatif/experiment/serving-time.ts';
+import type { Measurement } from '../../../experiments/whatif/experiment/timeline.ts';
+import { resourceOf, type Workload } from '../../../experiments/whatif/experiment/workloads.ts';
+import type { Network } from '../../../experiments/whatif/network/policies.ts';
+import { keyOf } from '../../../experiments/whatif/scenario.ts';
 import {
   endpointSlices,
   networkPolicies,
@@ -11,17 +21,7 @@ import {
   RestClient,
   replicaSets,
   services,
-} from '../../../client/index.ts';
-import { canServe } from '../../../cluster/availability.ts';
-import type { Cluster } from '../../../cluster/cluster.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { Meter, type Snapshot } from '../../../whatif/experiment/meter.ts';
-import { servingTime } from '../../../whatif/experiment/serving-time.ts';
-import type { Measurement } from '../../../whatif/experiment/timeline.ts';
-import { resourceOf, type Workload } from '../../../whatif/experiment/workloads.ts';
-import type { Network } from '../../../whatif/network/policies.ts';
-import { keyOf } from '../../../whatif/scenario.ts';
+} from '../../../kubernetes/client/index.ts';
 import { type Commands, LiveActivity, type PendingWork } from './live-activity.ts';
 import { LiveJudge } from './live-judge.ts';
 import type { ReplayPlan } from './plan.ts';

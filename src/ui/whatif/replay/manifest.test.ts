@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { deploymentNamed, serviceNamed } from '../../../whatif/testing/reports.ts';
-import { deployment, service } from '../../../whatif/testing/scenarios.ts';
+import { deploymentNamed, serviceNamed } from '../../../experiments/whatif/testing/reports.ts';
+import { deployment, service } from '../../../experiments/whatif/testing/scenarios.ts';
 import { down } from '../testing/runs.ts';
 import { locateField, manifestText } from './manifest.ts';
 

@@ -1,15 +1,15 @@
 // The file in which the learner edits a replay's objects. Their own files may describe something else, or nothing.
 
-import type { FileEntry } from '../../../files/archive.ts';
-import { pathOf } from '../../../files/path.ts';
-import { type Place, pathSteps } from '../../../kubectl/advice/locate.ts';
-import { textOf, withoutServerFields } from '../../../kubectl/export/objects.ts';
-import type { KubeObject } from '../../../kubectl/object.ts';
-import { toBytes } from '../../../lib/encoding/bytes.ts';
-import { parseManifests } from '../../../manifests/parse.ts';
-import type { DecidingField } from '../../../whatif/causes/cause.ts';
-import { keyOf } from '../../../whatif/scenario.ts';
-import { shownCauses } from '../../../whatif/text/shown-causes.ts';
+import type { FileEntry } from '../../../base/files/archive.ts';
+import { pathOf } from '../../../base/files/path.ts';
+import { toBytes } from '../../../base/lib/encoding/bytes.ts';
+import type { DecidingField } from '../../../experiments/whatif/causes/cause.ts';
+import { keyOf } from '../../../experiments/whatif/scenario.ts';
+import { shownCauses } from '../../../experiments/whatif/text/shown-causes.ts';
+import { type Place, pathSteps } from '../../../tools/kubectl/advice/locate.ts';
+import { textOf, withoutServerFields } from '../../../tools/kubectl/export/objects.ts';
+import type { KubeObject } from '../../../tools/kubectl/object.ts';
+import { parseManifests } from '../../../tools/manifests/parse.ts';
 import type { Features } from '../../state/features.ts';
 import { objectsOf, type ReplayPlan } from './plan.ts';
 

@@ -2,7 +2,7 @@
 // containers.
 
 import { sandboxUrl } from '../../../cluster/storage/index.ts';
-import type { OpenedReplay, ReplayRequest, Run, SimulatorPool } from '../../../whatif/host.ts';
+import type { OpenedReplay, ReplayRequest, Run, SimulatorPool } from '../../../experiments/whatif/host.ts';
 import type { StoredRun } from '../stored-run.ts';
 import { planReplay } from './plan.ts';
 import { createReplaySandbox, disposeOfReplaysBefore } from './replay-sandbox.ts';

@@ -2,22 +2,22 @@
 
 import { listedAddons } from '../../../addons/registry.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
-import type { KubeObject } from '../../../kubectl/object.ts';
-import { columnsOf, rowKey } from '../../../whatif/compare.ts';
-import { scaleUpOf } from '../../../whatif/experiment/scaling.ts';
-import type { Simulator, StartingState } from '../../../whatif/experiment/simulator.ts';
-import type { ReplayRequest, Run } from '../../../whatif/host.ts';
-import type { Cell, Disruption, Report, Row } from '../../../whatif/report.ts';
+import { columnsOf, rowKey } from '../../../experiments/whatif/compare.ts';
+import { scaleUpOf } from '../../../experiments/whatif/experiment/scaling.ts';
+import type { Simulator, StartingState } from '../../../experiments/whatif/experiment/simulator.ts';
+import type { ReplayRequest, Run } from '../../../experiments/whatif/host.ts';
+import type { Cell, Disruption, Report, Row } from '../../../experiments/whatif/report.ts';
 import {
   keyOf,
   type ObjectName,
   type Scenario,
   type ScenarioNode,
   type ScenarioWorkload,
-} from '../../../whatif/scenario.ts';
-import { clusterConfigOf } from '../../../whatif/simulation/config.ts';
-import { workloadsIn } from '../../../whatif/simulation/variant.ts';
-import { adviceFor, type CellAdvice } from '../../../whatif/text/advice-text.ts';
+} from '../../../experiments/whatif/scenario.ts';
+import { clusterConfigOf } from '../../../experiments/whatif/simulation/config.ts';
+import { workloadsIn } from '../../../experiments/whatif/simulation/variant.ts';
+import { adviceFor, type CellAdvice } from '../../../experiments/whatif/text/advice-text.ts';
+import type { KubeObject } from '../../../tools/kubectl/object.ts';
 import { stopCycles } from './stop-cycles.ts';
 
 export interface ReplayPlan {

@@ -1,16 +1,16 @@
 // Brings a replay's cluster to the moment just before the disruption: the pods that were Ready in the experiment are
 // Ready again, and serve. The clock is fast-forwarded meanwhile.
 
-import type { Pod } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { hasRunTime } from '../../../api/helpers/simulated-timing.ts';
-import { pods, RestClient } from '../../../client/index.ts';
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import { monotonic } from '../../../base/lib/async/date-steps.ts';
+import { stopsAt } from '../../../base/trace/stops.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { maxRestarts } from '../../../controllers/shared/pods.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
-import { monotonic } from '../../../lib/async/date-steps.ts';
-import { stopsAt } from '../../../trace/stops.ts';
-import type { StartingState } from '../../../whatif/experiment/simulator.ts';
+import type { StartingState } from '../../../experiments/whatif/experiment/simulator.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { hasRunTime } from '../../../kubernetes/api/helpers/simulated-timing.ts';
+import { pods, RestClient } from '../../../kubernetes/client/index.ts';
+import { maxRestarts } from '../../../kubernetes/controllers/shared/pods.ts';
 import { nodeProcesses, servingOn } from './serving-pods.ts';
 
 type Target = Pick<Cluster, 'clock' | 'fetch' | 'inspect' | 'onProcesses' | 'processes' | 'trace'>;

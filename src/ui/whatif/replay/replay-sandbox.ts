@@ -3,6 +3,8 @@
 // Invariant: only a replay that is still disposable is deleted. An edit makes it the learner's own.
 
 import { isSystemNamespace } from '../../../addons/system-namespaces.ts';
+import { wallNow } from '../../../base/env/scaled-clock.ts';
+import { exportEntries } from '../../../base/files/archive.ts';
 import { replaySlot, type Sandbox } from '../../../cluster/sandbox/kinds.ts';
 import { readConfig } from '../../../cluster/sandbox/sandbox-recipe.ts';
 import {
@@ -15,9 +17,7 @@ import {
   withSandboxFiles,
 } from '../../../cluster/storage/index.ts';
 import { addSandbox, asSettings, deleteSandbox, writeContent } from '../../../cluster/storage/operations.ts';
-import { wallNow } from '../../../env/scaled-clock.ts';
-import { exportEntries } from '../../../files/archive.ts';
-import type { Run } from '../../../whatif/host.ts';
+import type { Run } from '../../../experiments/whatif/host.ts';
 import { titleFrom } from '../../sandboxes/format.ts';
 import { storeRun } from '../stored-run.ts';
 import { replayTitle } from './describe.ts';

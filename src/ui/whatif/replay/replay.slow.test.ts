@@ -1,21 +1,20 @@
 // Starts ordinary clusters from the experiments' starting states, and compares what happens there with the table.
 
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../api/generated/types.ts';
+import { createMemoryDisks } from '../../../base/env/simulated/memory-disk.ts';
 import { parseClusterConfig } from '../../../cluster/config/parse-config.ts';
 import { adminUser } from '../../../cluster/config/plan.ts';
 import { startSimulatedCluster } from '../../../cluster/in-process/in-process-cluster.ts';
 import { restoreMembers } from '../../../cluster/storage/etcd/etcd-backup.ts';
-import { createMemoryDisks } from '../../../env/simulated/memory-disk.ts';
-import { createSimulator } from '../../../whatif/experiment/create-simulator.ts';
-import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
-import { scalingDisruptions, startsAtPeak } from '../../../whatif/experiment/scaling.ts';
-import type { Disruption, Report, Variant } from '../../../whatif/report.ts';
-import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
-import { exceptOwnPods, webhookConfiguration } from '../../../whatif/testing/admission.ts';
-import { scenarioOfFile } from '../../../whatif/testing/files.ts';
-import { defaultDeny } from '../../../whatif/testing/network.ts';
-import { rowOfType, versioned } from '../../../whatif/testing/rows.ts';
+import { createSimulator } from '../../../experiments/whatif/experiment/create-simulator.ts';
+import { type Injection, injectDisruptions } from '../../../experiments/whatif/experiment/disrupt.ts';
+import { scalingDisruptions, startsAtPeak } from '../../../experiments/whatif/experiment/scaling.ts';
+import type { Disruption, Report, Variant } from '../../../experiments/whatif/report.ts';
+import { keyOf, type Scenario } from '../../../experiments/whatif/scenario.ts';
+import { exceptOwnPods, webhookConfiguration } from '../../../experiments/whatif/testing/admission.ts';
+import { scenarioOfFile } from '../../../experiments/whatif/testing/files.ts';
+import { defaultDeny } from '../../../experiments/whatif/testing/network.ts';
+import { rowOfType, versioned } from '../../../experiments/whatif/testing/rows.ts';
 import {
   autoscaler,
   barePod,
@@ -28,8 +27,9 @@ import {
   service,
   spreadOverNodes,
   statefulSet,
-} from '../../../whatif/testing/scenarios.ts';
-import { cellText } from '../../../whatif/text/cell-text.ts';
+} from '../../../experiments/whatif/testing/scenarios.ts';
+import { cellText } from '../../../experiments/whatif/text/cell-text.ts';
+import type { Pod } from '../../../kubernetes/api/generated/types.ts';
 import { isObjectEdit } from './edits.ts';
 import { LiveOutcome, type LiveState } from './live-outcome.ts';
 import { planReplay, type ReplayPlan, startsInCycle } from './plan.ts';

@@ -1,15 +1,15 @@
 // The course of a replay in its own sandbox: it prepares the cluster, pauses it, and injects the disruption on request.
 
+import { dilatedClock } from '../../../base/env/dilation/clock.ts';
+import { randomHex } from '../../../base/env/random.ts';
+import { systemRandom } from '../../../base/env/system-random.ts';
+import { formatTraceparent } from '../../../base/env/trace.ts';
+import type { ConductorState } from '../../../base/trace/conductor.ts';
+import type { TraceEvent } from '../../../base/trace/event.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { currentSandbox, keepSandbox } from '../../../cluster/storage/index.ts';
-import { dilatedClock } from '../../../env/dilation/clock.ts';
-import { randomHex } from '../../../env/random.ts';
-import { systemRandom } from '../../../env/system-random.ts';
-import { formatTraceparent } from '../../../env/trace.ts';
-import type { ConductorState } from '../../../trace/conductor.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
-import { type Injection, injectDisruptions } from '../../../whatif/experiment/disrupt.ts';
-import type { RefusedEviction } from '../../../whatif/experiment/evictions.ts';
+import { type Injection, injectDisruptions } from '../../../experiments/whatif/experiment/disrupt.ts';
+import type { RefusedEviction } from '../../../experiments/whatif/experiment/evictions.ts';
 import { sentenceOf } from '../../sandboxes/format.ts';
 import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
 import type { Features } from '../../state/features.ts';

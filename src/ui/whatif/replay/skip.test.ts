@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { Simulation } from '../../../base/env/simulated/simulation.ts';
+import { Conductor } from '../../../base/trace/conductor.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { Simulation } from '../../../env/simulated/simulation.ts';
-import { Conductor } from '../../../trace/conductor.ts';
 import type { LiveState } from './live-outcome.ts';
 import { maxSkipMs, skipWait } from './skip.ts';
 

@@ -2,10 +2,10 @@
 //
 // Invariant: it ends when a component acts, the cell's state changes, the replay finishes, or `maxSkipMs` have passed.
 
+import { type Clock, sleep } from '../../../base/env/clock.ts';
+import type { TraceEvent } from '../../../base/trace/event.ts';
+import { stopsAt } from '../../../base/trace/stops.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { type Clock, sleep } from '../../../env/clock.ts';
-import type { TraceEvent } from '../../../trace/event.ts';
-import { stopsAt } from '../../../trace/stops.ts';
 import type { LiveState } from './live-outcome.ts';
 import { processesStarted } from './prepare.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { rackAnnotation } from '../../../cluster/config/config.ts';
-import { readBackup } from '../../../etcd/server/backup.ts';
-import { loadSnapshot } from '../../../etcd/server/snapshot.ts';
-import { State } from '../../../etcd/server/state.ts';
-import { node } from '../../../whatif/testing/scenarios.ts';
+import { node } from '../../../experiments/whatif/testing/scenarios.ts';
+import { readBackup } from '../../../kubernetes/etcd/server/backup.ts';
+import { loadSnapshot } from '../../../kubernetes/etcd/server/snapshot.ts';
+import { State } from '../../../kubernetes/etcd/server/state.ts';
 import { startingBackup } from './starting-backup.ts';
 
 const then = '2020-01-01T00:00:00Z';

@@ -3,11 +3,11 @@
 // The new cluster's nodes have no containers yet. Pods therefore stay bound to their nodes but lose their status, and
 // start as if they had just been scheduled. Otherwise each would count a restart, and one that may not restart would fail.
 
-import type { Node, Pod } from '../../../api/generated/types.ts';
-import { formatMicroTime, formatTime, parseTime } from '../../../api/time.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { rackAnnotation } from '../../../cluster/config/config.ts';
 import { backupOfEntries } from '../../../cluster/storage/operations.ts';
-import { isObject } from '../../../lib/is-object.ts';
+import type { Node, Pod } from '../../../kubernetes/api/generated/types.ts';
+import { formatMicroTime, formatTime, parseTime } from '../../../kubernetes/api/time.ts';
 import type { ReplayPlan } from './plan.ts';
 
 /** Events would never expire without their etcd leases, and the others belong to the experiment's processes. */

@@ -1,12 +1,12 @@
 // Keeps the cycles that a replay is not about from filling its sandbox with pods. An experiment holds their pods back.
 
-import type { Pod, ReplicaSet } from '../../../api/generated/types.ts';
-import { isReady } from '../../../api/helpers/readiness.ts';
-import { getControllerOf, type KubernetesObject } from '../../../client/index.ts';
-import { Owners } from '../../../whatif/experiment/owners.ts';
-import type { StartingState } from '../../../whatif/experiment/simulator.ts';
-import { objectKey, type Workload } from '../../../whatif/experiment/workloads.ts';
-import { keyOf } from '../../../whatif/scenario.ts';
+import { Owners } from '../../../experiments/whatif/experiment/owners.ts';
+import type { StartingState } from '../../../experiments/whatif/experiment/simulator.ts';
+import { objectKey, type Workload } from '../../../experiments/whatif/experiment/workloads.ts';
+import { keyOf } from '../../../experiments/whatif/scenario.ts';
+import type { Pod, ReplicaSet } from '../../../kubernetes/api/generated/types.ts';
+import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
+import { getControllerOf, type KubernetesObject } from '../../../kubernetes/client/index.ts';
 
 /** Scales these workloads, given by `keyOf`, down to the pods that are ready. A DaemonSet backs off by itself. */
 export function stopCycles(state: StartingState, workloads: ReadonlySet<string>): StartingState {

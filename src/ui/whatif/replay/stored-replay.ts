@@ -2,9 +2,9 @@
 //
 // They travel in sandbox files, so they are untrusted.
 
+import { attempt } from '../../../base/lib/errors.ts';
+import { isObject } from '../../../base/lib/is-object.ts';
 import { readStored, removeStored, writeStored } from '../../../cluster/storage/index.ts';
-import { attempt } from '../../../lib/errors.ts';
-import { isObject } from '../../../lib/is-object.ts';
 import { describeReplay } from './describe.ts';
 import type { ReplayPlan } from './plan.ts';
 

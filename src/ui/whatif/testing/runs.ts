@@ -1,12 +1,12 @@
 // Runs with given cells, for tests that need no simulation.
 
-import { planRows } from '../../../whatif/experiment/plan.ts';
-import type { Run } from '../../../whatif/host.ts';
-import { type Cell, type Disruption, defaultOptions, type Report } from '../../../whatif/report.ts';
-import { keyOf, type Scenario } from '../../../whatif/scenario.ts';
-import { cell, deploymentNamed, serviceNamed } from '../../../whatif/testing/reports.ts';
-import { deployment, scenarioOf, service } from '../../../whatif/testing/scenarios.ts';
-import { disruptionsText } from '../../../whatif/text/names.ts';
+import { planRows } from '../../../experiments/whatif/experiment/plan.ts';
+import type { Run } from '../../../experiments/whatif/host.ts';
+import { type Cell, type Disruption, defaultOptions, type Report } from '../../../experiments/whatif/report.ts';
+import { keyOf, type Scenario } from '../../../experiments/whatif/scenario.ts';
+import { cell, deploymentNamed, serviceNamed } from '../../../experiments/whatif/testing/reports.ts';
+import { deployment, scenarioOf, service } from '../../../experiments/whatif/testing/scenarios.ts';
+import { disruptionsText } from '../../../experiments/whatif/text/names.ts';
 
 const web = deploymentNamed('web');
 export const webService = keyOf(serviceNamed('web'));

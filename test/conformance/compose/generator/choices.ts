@@ -1,6 +1,6 @@
 // The random decisions from which a project is generated.
 
-import { pick, type Random, randomInt, shuffled } from '../../../../src/env/random.ts';
+import { pick, type Random, randomInt, shuffled } from '../../../../src/base/env/random.ts';
 
 export class Choices {
   readonly random: Random;

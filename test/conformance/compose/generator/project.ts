@@ -1,6 +1,6 @@
 // Generates a Compose project and the command line that loads it.
 
-import type { Random } from '../../../../src/env/random.ts';
+import type { Random } from '../../../../src/base/env/random.ts';
 import { Choices } from './choices.ts';
 import { envFile } from './env-file.ts';
 import { commonKeys, labelNames, occasionalKeys, rareKeys, someKeys } from './service.ts';

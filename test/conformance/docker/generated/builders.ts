@@ -1,13 +1,13 @@
 // Builds a Dockerfile with the engine's BuildKit and with our builder, and describes the results in the same form.
 
 import { buffer, text as readText } from 'node:stream/consumers';
-import type { DockerClient } from '../../../../src/cri/docker/client/client.ts';
-import { buildInMemory } from '../../../../src/image-builder/testing/memory-build.ts';
-import { FileTree, fileEntry, packEntries, readEntries } from '../../../../src/image-store/file-tree.ts';
-import type { OciImage } from '../../../../src/image-store/oci-image.ts';
-import { toBytes } from '../../../../src/lib/encoding/bytes.ts';
-import { decodeText } from '../../../../src/lib/encoding/unicode.ts';
-import { messageOf } from '../../../../src/lib/errors.ts';
+import { toBytes } from '../../../../src/base/lib/encoding/bytes.ts';
+import { decodeText } from '../../../../src/base/lib/encoding/unicode.ts';
+import { messageOf } from '../../../../src/base/lib/errors.ts';
+import type { DockerClient } from '../../../../src/nodes/docker/client/client.ts';
+import { buildInMemory } from '../../../../src/nodes/image-builder/testing/memory-build.ts';
+import { FileTree, fileEntry, packEntries, readEntries } from '../../../../src/nodes/image-store/file-tree.ts';
+import type { OciImage } from '../../../../src/nodes/image-store/oci-image.ts';
 import type { GeneratedDockerfile } from './dockerfile.ts';
 import { contextFiles } from './dockerfile-instructions.ts';
 

@@ -1,6 +1,6 @@
 // Seeded choices for the generators in this folder.
 
-import { pick, type Random, randomInt } from '../../../../src/env/random.ts';
+import { pick, type Random, randomInt } from '../../../../src/base/env/random.ts';
 
 export class Choices {
   private readonly random: Random;

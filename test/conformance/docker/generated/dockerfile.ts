@@ -1,6 +1,6 @@
 // Generates whole Dockerfiles: directives, stages, layout, and the slips of text pasted from a handout.
 
-import type { Random } from '../../../../src/env/random.ts';
+import type { Random } from '../../../../src/base/env/random.ts';
 import { Choices } from './choices.ts';
 import { type Generated, instruction, type Scope } from './dockerfile-instructions.ts';
 

@@ -1,6 +1,6 @@
 // Generates files for `docker run --env-file`, with the habits of shell scripts, Compose and pasted text.
 
-import type { Random } from '../../../../src/env/random.ts';
+import type { Random } from '../../../../src/base/env/random.ts';
 import { Choices } from './choices.ts';
 
 /** The variables of the terminal in which docker runs. */

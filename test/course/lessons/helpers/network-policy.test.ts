@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nameLabel, podOutside, policyDifference } from '../../../../lessons/_helpers/network-policy.ts';
-import type * as api from '../../../../src/api/generated/types.ts';
+import type * as api from '../../../../src/kubernetes/api/generated/types.ts';
 
 type Spec = api.NetworkPolicy['spec'];
 

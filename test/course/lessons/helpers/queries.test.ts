@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { effectsOf } from '../../../../lessons/_helpers/command.ts';
 import { wasKilled } from '../../../../lessons/_helpers/queries.ts';
+import type { Intent } from '../../../../src/base/env/intent.ts';
+import { TraceLog } from '../../../../src/base/trace/log.ts';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
-import type { Intent } from '../../../../src/env/intent.ts';
 import { lookAt, ownWrites } from '../../../../src/lessons/check.ts';
-import { TraceLog } from '../../../../src/trace/log.ts';
 
 const withProcessEvent = (intent: Intent) => {
   const trace = new TraceLog();

@@ -8,8 +8,8 @@ import {
   grantsToNoOther,
   readBindings,
 } from '../../../../lessons/_helpers/rbac.ts';
-import type { PolicyRule, RbacV1Subject } from '../../../../src/api/generated/types.ts';
-import { defaultRoles } from '../../../../src/apiserver/auth/default-roles.ts';
+import type { PolicyRule, RbacV1Subject } from '../../../../src/kubernetes/api/generated/types.ts';
+import { defaultRoles } from '../../../../src/kubernetes/apiserver/auth/default-roles.ts';
 
 const user = accountUser('amber', 'app');
 const account = { kind: 'ServiceAccount', name: 'app', namespace: 'amber' };

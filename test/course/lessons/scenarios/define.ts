@@ -4,9 +4,9 @@
 import { describe, expect } from 'vitest';
 import { lessonFolders, loadFolder } from '../../../../scripts/lib/lesson-folders.ts';
 import { shard } from '../../../../scripts/lib/shard.ts';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
 import { simulateScenario } from '../../../../src/lessons/testing/simulated.ts';
 import { planScenarios } from '../../../../src/lessons/verify/scenarios.ts';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
 import { watchPulls } from './pulled-images.ts';
 
 /** Defines the tests of every sixth lesson, starting with the `first` (1 to 6). */

@@ -1,13 +1,13 @@
 // Compares the images that a lesson's nodes pull with those that are derived from its text for offline use.
 
-import { localhostPortOf } from '../../../../src/api/localhost-service.ts';
+import { intentOf } from '../../../../src/base/trace/intents.ts';
 import type { Cluster } from '../../../../src/cluster/cluster.ts';
-import { mappedImage } from '../../../../src/cri/image-map.ts';
+import { localhostPortOf } from '../../../../src/kubernetes/api/localhost-service.ts';
+import { mappedImage } from '../../../../src/kubernetes/cri/image-map.ts';
 import { bundledCourse } from '../../../../src/lessons/courses/bundled.ts';
 import type { Lesson } from '../../../../src/lessons/format/format.ts';
 import { fullName } from '../../../../src/lessons/format/image-names.ts';
 import { needsOfLesson } from '../../../../src/lessons/offline/needs.ts';
-import { intentOf } from '../../../../src/trace/intents.ts';
 
 export function watchPulls(lesson: Lesson) {
   const pulled = new Set<string>();

@@ -1,7 +1,7 @@
 // What a step refers to. This depends on the lesson and the cluster, never on what the page draws.
 
 import { isSystemNamespace, rootCertificateConfigMaps } from '../../../../src/addons/system-namespaces.ts';
-import type { ObjectMeta } from '../../../../src/api/generated/types.ts';
+import type { ObjectMeta } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { Lesson, Step } from '../../../../src/lessons/format/format.ts';
 import { isViewId } from '../../../../src/ui/state/view-ids.ts';
 import type { Query, Target } from './measure.ts';

@@ -1,17 +1,17 @@
 // amd64 images on a Linux node: the refusal, the diagnoses' commands, and pods under QEMU.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { emulatedContainers } from '../../../../src/api/emulation.ts';
-import type { Pod } from '../../../../src/api/generated/types.ts';
-import { plainContainer } from '../../../../src/cri/plain-config.ts';
-import { startTestNodes } from '../../../../src/cri/v86/testing/node.ts';
-import { sandboxConfig } from '../../../../src/cri/v86/testing/pods.ts';
-import { createMemoryDisks } from '../../../../src/env/simulated/memory-disk.ts';
+import { createMemoryDisks } from '../../../../src/base/env/simulated/memory-disk.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
 import { explain } from '../../../../src/explain/diagnose/diagnose.ts';
-import { BlobCache } from '../../../../src/image-store/blob-cache.ts';
-import { loadImageArchive } from '../../../../src/image-store/image-archive.ts';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { fetchPublic, noImage } from '../../../../src/machine/testing/image.ts';
+import { emulatedContainers } from '../../../../src/kubernetes/api/emulation.ts';
+import type { Pod } from '../../../../src/kubernetes/api/generated/types.ts';
+import { plainContainer } from '../../../../src/kubernetes/cri/plain-config.ts';
+import { BlobCache } from '../../../../src/nodes/image-store/blob-cache.ts';
+import { loadImageArchive } from '../../../../src/nodes/image-store/image-archive.ts';
+import { fetchPublic, noImage } from '../../../../src/nodes/machine/testing/image.ts';
+import { startTestNodes } from '../../../../src/nodes/v86/testing/node.ts';
+import { sandboxConfig } from '../../../../src/nodes/v86/testing/pods.ts';
 import { readerOf } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { imageArchive } from './image.ts';

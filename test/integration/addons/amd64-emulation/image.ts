@@ -1,6 +1,6 @@
 // A tiny image of hand-assembled amd64 programs, so that tests need no download or compiler.
 
-import { OciLayout, tarOf } from '../../../../src/image-store/testing/oci-layout.ts';
+import { OciLayout, tarOf } from '../../../../src/nodes/image-store/testing/oci-layout.ts';
 
 const base = 0x400000;
 const headers = 64 + 56;

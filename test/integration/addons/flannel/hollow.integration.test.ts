@@ -1,8 +1,8 @@
 // A cluster without the default network, on hollow nodes: readiness, annotations, diagnoses and bad input.
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { Node } from '../../../../src/api/generated/types.ts';
 import { racksConfig } from '../../../../src/cluster/config/config.ts';
+import type { Node } from '../../../../src/kubernetes/api/generated/types.ts';
 import { banner, why as diagnose } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { flannelLog, reboot, reconfigure, rolledOut, runDaemonOnlyOn, runOn } from './support.ts';

@@ -2,9 +2,9 @@
 // another.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
 import { racksConfig } from '../../../../src/cluster/config/config.ts';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { why } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { flannelLog, reboot, reconfigure, rolledOut, runDaemonOnlyOn, runOn, setNetConf } from './support.ts';

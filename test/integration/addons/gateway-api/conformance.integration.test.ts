@@ -5,12 +5,12 @@ import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import type { GatewayClass } from '../../../../src/addons/gateway-api/api.ts';
 import { controllerName } from '../../../../src/addons/gateway-api/names.ts';
 import { adminPort } from '../../../../src/addons/routing/proxy-container.ts';
-import type { Pod } from '../../../../src/api/generated/types.ts';
-import { exchangeHttp } from '../../../../src/lib/http/fetch-client.ts';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { connectTls } from '../../../../src/lib/tls/index.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { exchangeHttp } from '../../../../src/base/lib/http/fetch-client.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { connectTls } from '../../../../src/base/lib/tls/index.ts';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
+import type { Pod } from '../../../../src/kubernetes/api/generated/types.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { needsLinux, tierNodes } from '../../support/tier.ts';
 import {

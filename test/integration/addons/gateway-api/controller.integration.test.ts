@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { group } from '../../../../src/addons/gateway-api/api.ts';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
+import { describeIntents } from '../../../../src/base/trace/intent-text.ts';
 import { createClusterReader } from '../../../../src/explain/create-reader.ts';
 import { explain } from '../../../../src/explain/diagnose/diagnose.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
-import { describeIntents } from '../../../../src/trace/intent-text.ts';
 import { why } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import { type Gateway, group, type HTTPRoute } from '../../../../src/addons/gateway-api/api.ts';
-import type { Condition } from '../../../../src/api/generated/types.ts';
+import type { Condition } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { AddonCluster } from '../../support/index.ts';
 
 /** `key` is "name" or "namespace/name". */

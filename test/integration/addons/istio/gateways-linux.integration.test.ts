@@ -2,9 +2,9 @@
 // profile checks, named after upstream's tests.
 
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import {
   accepted,

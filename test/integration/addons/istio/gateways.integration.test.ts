@@ -1,8 +1,8 @@
 // Istio's Gateway, and istiod as an implementation of Gateway API, on hollow nodes. The tests run in order.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { Service } from '../../../../src/api/generated/types.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
+import type { Service } from '../../../../src/kubernetes/api/generated/types.ts';
 import { listerOf, publishedHosts } from '../../../../src/shell/commands/curl/published-hosts.ts';
 import { sitesOf } from '../../../../src/ui/preview/sites.ts';
 import { why } from '../../support/diagnoses.ts';

@@ -1,8 +1,8 @@
 // Unmodified programs in injected pods on a Linux node, under strict mutual TLS. The tests build on each other.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 
 const manifests = `

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseInstallOptions } from '../../../../src/addons/istio/manifests/values.ts';
 import { addonClient, enableAddons } from '../../../../src/addons/manager/operations.ts';
 import { defaultClusterConfig } from '../../../../src/cluster/config/config.ts';
-import { userObjects } from '../../../../src/kubectl/export/objects.ts';
-import type { KubectlIo } from '../../../../src/kubectl/io.ts';
-import { createKubeconfig } from '../../../../src/kubectl/kubeconfig.ts';
+import { userObjects } from '../../../../src/tools/kubectl/export/objects.ts';
+import type { KubectlIo } from '../../../../src/tools/kubectl/io.ts';
+import { createKubeconfig } from '../../../../src/tools/kubectl/kubeconfig.ts';
 import { withCurrentAddons } from '../../../../src/ui/share/addons.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 

@@ -1,8 +1,8 @@
 // istioctl and the mesh's diagnoses on one cluster, from installation to removal.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
 import { otherFindings } from '../../../../src/explain/causes/render.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
 import { alarms, banner, why } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { curlClient, curlFrom, deploy, httpbin } from './support.ts';

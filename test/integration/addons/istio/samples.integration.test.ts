@@ -1,7 +1,7 @@
 // The sample applications without a mesh. The release tier runs the same tests on Linux nodes.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { collect, toBytes } from '../../../../src/lib/encoding/bytes.ts';
+import { collect, toBytes } from '../../../../src/base/lib/encoding/bytes.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { tierNodes } from '../../support/tier.ts';
 import {

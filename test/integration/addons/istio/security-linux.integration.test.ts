@@ -1,8 +1,8 @@
 // The behaviours of Istio's security tasks with real clients on Linux nodes, and what a packet capture shows.
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import {
   authorizationPolicy,

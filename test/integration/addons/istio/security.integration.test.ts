@@ -3,7 +3,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { readRecords } from '../../../../src/addons/istio/api/records.ts';
 import { createRoot } from '../../../../src/addons/istio/security/pki.ts';
-import { toBytes } from '../../../../src/lib/encoding/bytes.ts';
+import { toBytes } from '../../../../src/base/lib/encoding/bytes.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import {
   authorizationPolicy,

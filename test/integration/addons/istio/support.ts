@@ -1,6 +1,6 @@
 // Manifests of the sample applications, and requests from inside their pods, for both hollow and Linux nodes.
 
-import type { Container, Deployment } from '../../../../src/api/generated/types.ts';
+import type { Container, Deployment } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { AddonCluster } from '../../support/index.ts';
 
 interface AppOptions {

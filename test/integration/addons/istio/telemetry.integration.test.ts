@@ -4,7 +4,6 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type ApiFetch, proxyAdmin } from '../../../../src/addons/istio/api/admin.ts';
 import { proxyTypeOf } from '../../../../src/addons/istio/api/index.ts';
 import { readRecords, watchRecords } from '../../../../src/addons/istio/api/records.ts';
-import type { Pod } from '../../../../src/api/generated/types.ts';
 import { listCalls, matchesQuery } from '../../../../src/explain/addons/istio/traffic/calls.ts';
 import { nodeLabel, nodeResolver } from '../../../../src/explain/addons/istio/traffic/labels.ts';
 import { explainRequest } from '../../../../src/explain/addons/istio/traffic/request.ts';
@@ -15,6 +14,7 @@ import {
   traceNotes,
   waterfall,
 } from '../../../../src/explain/addons/istio/traffic/traces.ts';
+import type { Pod } from '../../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { curlClient, curlFrom, deploy, fortio, httpbin, shop, tcpEcho } from './support.ts';
 

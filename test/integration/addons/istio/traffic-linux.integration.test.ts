@@ -4,8 +4,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { HttpRoute } from '../../../../src/addons/istio/api/index.ts';
 import { destinationRule, subsets, to, virtualService } from '../../../../src/addons/istio/model/testing/objects.ts';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { curlClient, curlFrom, deploy, httpbin, tcpEcho } from './support.ts';
 

@@ -11,9 +11,9 @@ import {
   to,
   virtualService,
 } from '../../../../src/addons/istio/model/testing/objects.ts';
+import { readText } from '../../../../src/base/lib/http/body.ts';
+import { HttpClient } from '../../../../src/base/lib/http/client.ts';
 import { narrate } from '../../../../src/explain/narrate/narrate.ts';
-import { readText } from '../../../../src/lib/http/body.ts';
-import { HttpClient } from '../../../../src/lib/http/client.ts';
 import { serverPod, testServers } from '../../hollow-nodes/programs.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 

@@ -1,8 +1,8 @@
 // Autoscaling with real traffic on Linux nodes. KNATIVE_CYCLES=20 runs the long version.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { configureAutoscaler, cycle, deploy, twoPerPod } from './autoscaling-support.ts';
 

@@ -7,8 +7,8 @@ import {
 } from '../../../../src/addons/knative-serving/api/autoscaler-report.ts';
 import { conditionOf } from '../../../../src/addons/knative-serving/api/conditions.ts';
 import type { KnativeService, PodAutoscaler } from '../../../../src/addons/knative-serving/api/types.ts';
-import type { Deployment, Pod, Service } from '../../../../src/api/generated/types.ts';
-import { messageOf } from '../../../../src/lib/errors.ts';
+import { messageOf } from '../../../../src/base/lib/errors.ts';
+import type { Deployment, Pod, Service } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { AddonCluster } from '../../support/index.ts';
 
 export const image = 'ghcr.io/knative/autoscale-go:latest';

@@ -1,8 +1,8 @@
 // Knative's autoscaler, activator and queue-proxy on hollow nodes, in virtual time.
 
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { describeIntents } from '../../../../src/base/trace/intent-text.ts';
 import { narrate } from '../../../../src/explain/narrate/narrate.ts';
-import { describeIntents } from '../../../../src/trace/intent-text.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { configureAutoscaler, cycle, deploy, image, twoPerPod } from './autoscaling-support.ts';
 

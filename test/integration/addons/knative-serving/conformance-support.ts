@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import { conditionOf, isReady } from '../../../../src/addons/knative-serving/api/conditions.ts';
 import type { KnativeObject, KnativeService } from '../../../../src/addons/knative-serving/api/types.ts';
-import type { Service } from '../../../../src/api/generated/types.ts';
+import type { Service } from '../../../../src/kubernetes/api/generated/types.ts';
 import { startAddonCluster } from '../../support/index.ts';
 
 export const apiVersion = 'serving.knative.dev/v1';

@@ -4,8 +4,8 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { annotationKeys, labelKeys } from '../../../../src/addons/knative-serving/api/names.ts';
 import type { KnativeService, Revision } from '../../../../src/addons/knative-serving/api/types.ts';
-import type { Pod } from '../../../../src/api/generated/types.ts';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import type { Pod } from '../../../../src/kubernetes/api/generated/types.ts';
 import { needsLinux, tierNodes } from '../../support/tier.ts';
 import { apiVersion, greeter, resource, type Serving, startServing, template, urlOf } from './conformance-support.ts';
 

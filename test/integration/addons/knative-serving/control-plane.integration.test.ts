@@ -2,7 +2,7 @@
 
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { KnativeService, Revision } from '../../../../src/addons/knative-serving/api/types.ts';
-import { issueCertificate } from '../../../../src/lib/tls/testing/certificates.ts';
+import { issueCertificate } from '../../../../src/base/lib/tls/testing/certificates.ts';
 import { apiVersion, greeter, resource, type Serving, startServing, template, urlOf } from './conformance-support.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 300_000 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { localImageReason } from '../../../../src/api/portability.ts';
+import { localImageReason } from '../../../../src/kubernetes/api/portability.ts';
 import { alarms, banner, why } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 

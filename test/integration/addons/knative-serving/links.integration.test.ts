@@ -1,9 +1,9 @@
 // A link recreates the Revisions that a traffic split names, even without the history of the user's actions.
 
 import { expect, onTestFinished, test } from 'vitest';
-import { exportManifests } from '../../../../src/kubectl/export/manifests.ts';
-import * as kubectlModule from '../../../../src/kubectl/index.ts';
-import { History } from '../../../../src/trace/history.ts';
+import { History } from '../../../../src/base/trace/history.ts';
+import { exportManifests } from '../../../../src/tools/kubectl/export/manifests.ts';
+import * as kubectlModule from '../../../../src/tools/kubectl/index.ts';
 import { presentSteps } from '../../../../src/ui/share/present.ts';
 import { actionsOf, runAction } from '../../../../src/ui/share/run-recipe.ts';
 import { recipeStepsOf } from '../../../../src/ui/share/steps.ts';

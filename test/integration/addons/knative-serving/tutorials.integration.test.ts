@@ -1,8 +1,8 @@
 // Follows the steps of Knative's getting-started and autoscale-go tutorials on Linux nodes, with shorter waits.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { alarms, why } from '../../support/diagnoses.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 

@@ -6,10 +6,10 @@ import { crdManifest, schema } from '../../../../src/addons/shared/crd.ts';
 import { defaultClusterConfig } from '../../../../src/cluster/config/config.ts';
 import { createClusterReader } from '../../../../src/explain/create-reader.ts';
 import { findStuck } from '../../../../src/explain/diagnose/stuck.ts';
-import { userObjects } from '../../../../src/kubectl/export/objects.ts';
-import { podsTerminal } from '../../../../src/kubectl/testing/pods-server.ts';
 import { enableLessonAddons } from '../../../../src/lessons/runner/lifecycle.ts';
 import { openShell } from '../../../../src/shell/index.ts';
+import { userObjects } from '../../../../src/tools/kubectl/export/objects.ts';
+import { podsTerminal } from '../../../../src/tools/kubectl/testing/pods-server.ts';
 import { withCurrentAddons } from '../../../../src/ui/share/addons.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 

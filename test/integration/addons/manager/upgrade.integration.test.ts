@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { coreDns } from '../../../../src/addons/coredns/addon.ts';
-import type { Deployment } from '../../../../src/api/generated/types.ts';
+import type { Deployment } from '../../../../src/kubernetes/api/generated/types.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });

@@ -3,9 +3,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checks } from '../../../../lessons/metrics-and-alerts/checks.ts';
-import type { ConfigMap } from '../../../../src/api/generated/types.ts';
+import { releaseOnly, skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import type { ConfigMap } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { Look } from '../../../../src/lessons/check.ts';
-import { releaseOnly, skipIf } from '../../../../src/lib/testing/skip.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 
 let c: AddonCluster;

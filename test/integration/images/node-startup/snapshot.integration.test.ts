@@ -1,8 +1,8 @@
 // Compares the node image with a copy that lacks the start-up snapshot, on a Linux node.
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { skipIf } from '../../../../src/lib/testing/skip.ts';
-import { noImage } from '../../../../src/machine/testing/image.ts';
+import { skipIf } from '../../../../src/base/lib/testing/skip.ts';
+import { noImage } from '../../../../src/nodes/machine/testing/image.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';
 import { cases, files } from './cases.ts';
 

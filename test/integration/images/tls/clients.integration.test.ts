@@ -2,12 +2,12 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Program } from '../../../../src/addons/addon.ts';
-import { createKubeconfig } from '../../../../src/kubectl/kubeconfig.ts';
-import { streamOf, toBytes } from '../../../../src/lib/encoding/bytes.ts';
-import { readJson, readText } from '../../../../src/lib/http/body.ts';
-import { type HttpRequest, jsonResponse, textResponse } from '../../../../src/lib/http/message.ts';
-import { serveHttp } from '../../../../src/lib/http/server.ts';
-import { acceptTls } from '../../../../src/lib/tls/index.ts';
+import { streamOf, toBytes } from '../../../../src/base/lib/encoding/bytes.ts';
+import { readJson, readText } from '../../../../src/base/lib/http/body.ts';
+import { type HttpRequest, jsonResponse, textResponse } from '../../../../src/base/lib/http/message.ts';
+import { serveHttp } from '../../../../src/base/lib/http/server.ts';
+import { acceptTls } from '../../../../src/base/lib/tls/index.ts';
+import { createKubeconfig } from '../../../../src/tools/kubectl/kubeconfig.ts';
 import { Browser } from '../../../../src/ui/preview/browser.ts';
 import { siteOf } from '../../../../src/ui/preview/sites.ts';
 import { type AddonCluster, startAddonCluster } from '../../support/index.ts';

@@ -1,10 +1,10 @@
 // Draws an application, its nodes and one disruption from a seed.
 
+import { pick, type Random, seededRandom } from '../../../../src/base/env/random.ts';
 import { zoneLabel } from '../../../../src/cluster/config/config.ts';
-import { pick, type Random, seededRandom } from '../../../../src/env/random.ts';
-import type { KubeObject } from '../../../../src/kubectl/object.ts';
-import type { Disruption } from '../../../../src/whatif/report.ts';
-import { object } from '../../../../src/whatif/testing/scenarios.ts';
+import type { Disruption } from '../../../../src/experiments/whatif/report.ts';
+import { object } from '../../../../src/experiments/whatif/testing/scenarios.ts';
+import type { KubeObject } from '../../../../src/tools/kubectl/object.ts';
 import { chance, drawObjects, maxReplicasOf, priorityClass, type Workload } from './workload.ts';
 
 export interface GeneratedNode {

@@ -1,7 +1,7 @@
 // Compares `whatif` with an ordinary cluster for one generated application, and defines what counts as agreement.
 
 import { stringify } from 'yaml';
-import { NothingToTestError } from '../../../../src/whatif/input/input-error.ts';
+import { NothingToTestError } from '../../../../src/experiments/whatif/input/input-error.ts';
 import { agrees, formatOutcome } from '../compare.ts';
 import { type Column, type Outcome, verdicts } from '../outcome.ts';
 import type { Application } from './application.ts';

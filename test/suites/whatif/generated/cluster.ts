@@ -1,12 +1,12 @@
 // An ordinary simulated cluster that runs a generated application. It has every controller and default add-on,
 // authorization, Events, leader election and a Raft log.
 
+import { createMemoryDisks } from '../../../../src/base/env/simulated/memory-disk.ts';
+import { memoryFiles } from '../../../../src/base/files/memory-files.ts';
 import { type ClusterConfig, defaultClusterConfig, replicasOfEach } from '../../../../src/cluster/config/config.ts';
 import { type SimulatedCluster, startSimulatedCluster } from '../../../../src/cluster/in-process/in-process-cluster.ts';
-import { createMemoryDisks } from '../../../../src/env/simulated/memory-disk.ts';
-import { memoryFiles } from '../../../../src/files/memory-files.ts';
-import { createKubeconfig, runKubectl } from '../../../../src/kubectl/index.ts';
-import { manifestText } from '../../../../src/whatif/testing/files.ts';
+import { manifestText } from '../../../../src/experiments/whatif/testing/files.ts';
+import { createKubeconfig, runKubectl } from '../../../../src/tools/kubectl/index.ts';
 import { type Application, nodeCapacity } from './application.ts';
 import { dedicatedTaint } from './workload.ts';
 

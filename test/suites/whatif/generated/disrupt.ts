@@ -1,8 +1,8 @@
 // Performs a disruption as the reference describes it, with kubectl and the cluster's faults.
 
-import { sleep } from '../../../../src/env/clock.ts';
-import { lostNodesOf } from '../../../../src/whatif/experiment/losses.ts';
-import { controlPlaneOutageMs } from '../../../../src/whatif/report.ts';
+import { sleep } from '../../../../src/base/env/clock.ts';
+import { lostNodesOf } from '../../../../src/experiments/whatif/experiment/losses.ts';
+import { controlPlaneOutageMs } from '../../../../src/experiments/whatif/report.ts';
 import type { Deployed } from './cluster.ts';
 import type { Sampler } from './sampler.ts';
 import { maxReplicasOf } from './workload.ts';

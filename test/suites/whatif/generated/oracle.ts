@@ -1,9 +1,9 @@
 // Performs an application's disruption on its cluster, and judges it from samples over a fixed time. Unlike `whatif`,
 // it never decides that the cluster has come to rest.
 
-import type { DaemonSet, Pod } from '../../../../src/api/generated/types.ts';
-import { lostNodesOf } from '../../../../src/whatif/experiment/losses.ts';
-import type { Disruption } from '../../../../src/whatif/report.ts';
+import { lostNodesOf } from '../../../../src/experiments/whatif/experiment/losses.ts';
+import type { Disruption } from '../../../../src/experiments/whatif/report.ts';
+import type { DaemonSet, Pod } from '../../../../src/kubernetes/api/generated/types.ts';
 import type { Column, Outcome } from '../outcome.ts';
 import type { Deployed } from './cluster.ts';
 import { Operator } from './disrupt.ts';

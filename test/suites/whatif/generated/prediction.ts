@@ -1,13 +1,17 @@
 // Asks `whatif` about one disruption. It runs only the trials that a question needs, and never a whole report.
 
 import { isDeepStrictEqual } from 'node:util';
-import { createSimulator } from '../../../../src/whatif/experiment/create-simulator.ts';
-import { planRows, trialsOf } from '../../../../src/whatif/experiment/plan.ts';
-import type { Trial } from '../../../../src/whatif/experiment/trials.ts';
-import { scenarioFromCluster } from '../../../../src/whatif/input/from-cluster.ts';
-import { type Disruption, defaultOptions, type Outcome as Reported } from '../../../../src/whatif/report.ts';
-import type { Scenario } from '../../../../src/whatif/scenario.ts';
-import { scenarioOfFile } from '../../../../src/whatif/testing/files.ts';
+import { createSimulator } from '../../../../src/experiments/whatif/experiment/create-simulator.ts';
+import { planRows, trialsOf } from '../../../../src/experiments/whatif/experiment/plan.ts';
+import type { Trial } from '../../../../src/experiments/whatif/experiment/trials.ts';
+import { scenarioFromCluster } from '../../../../src/experiments/whatif/input/from-cluster.ts';
+import {
+  type Disruption,
+  defaultOptions,
+  type Outcome as Reported,
+} from '../../../../src/experiments/whatif/report.ts';
+import type { Scenario } from '../../../../src/experiments/whatif/scenario.ts';
+import { scenarioOfFile } from '../../../../src/experiments/whatif/testing/files.ts';
 import type { Column, Outcome } from '../outcome.ts';
 import { type Application, type GeneratedNode, nodeCapacity } from './application.ts';
 import type { Deployed } from './cluster.ts';

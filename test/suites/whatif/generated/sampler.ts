@@ -1,9 +1,15 @@
 // Counts the working pods of each workload and Service at one instant, as the reference defines them. It shares no
 // code with the meters of `whatif` or with kube-proxy, so that it can check them.
 
-import type { EndpointSlice, Pod, Service } from '../../../../src/api/generated/types.ts';
-import { isReady } from '../../../../src/api/helpers/readiness.ts';
-import { endpointSlices, InformerFactory, pods, RestClient, services } from '../../../../src/client/index.ts';
+import type { EndpointSlice, Pod, Service } from '../../../../src/kubernetes/api/generated/types.ts';
+import { isReady } from '../../../../src/kubernetes/api/helpers/readiness.ts';
+import {
+  endpointSlices,
+  InformerFactory,
+  pods,
+  RestClient,
+  services,
+} from '../../../../src/kubernetes/client/index.ts';
 import { endpointsInUse, podsOf } from '../objects.ts';
 import type { Column } from '../outcome.ts';
 import type { Deployed } from './cluster.ts';

@@ -1,12 +1,12 @@
 // Draws one workload, with the objects that belong to it. Each choice is made on its own, so many are unsound.
 // The workload, its Service, its budget and its pods' label `app` have the same name.
 
-import { timingAnnotations } from '../../../../src/api/helpers/simulated-timing.ts';
+import { pick, type Random } from '../../../../src/base/env/random.ts';
 import { zoneLabel } from '../../../../src/cluster/config/config.ts';
-import { pick, type Random } from '../../../../src/env/random.ts';
-import type { KubeObject } from '../../../../src/kubectl/object.ts';
-import { hostnameLabel } from '../../../../src/whatif/input/nodes.ts';
-import { autoscaler, claim, claimSpec, object, service } from '../../../../src/whatif/testing/scenarios.ts';
+import { hostnameLabel } from '../../../../src/experiments/whatif/input/nodes.ts';
+import { autoscaler, claim, claimSpec, object, service } from '../../../../src/experiments/whatif/testing/scenarios.ts';
+import { timingAnnotations } from '../../../../src/kubernetes/api/helpers/simulated-timing.ts';
+import type { KubeObject } from '../../../../src/tools/kubectl/object.ts';
 import type { Column } from '../outcome.ts';
 
 export interface Workload {

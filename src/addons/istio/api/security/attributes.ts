@@ -1,7 +1,7 @@
 // The attributes of a request that an AuthorizationPolicy can test, and how each is compared with a policy's values.
 
-import { cidrContains, parseCidrBlock, parseIp } from '../../../../api/util/ip.ts';
-import { isObject } from '../../../../lib/is-object.ts';
+import { isObject } from '../../../../base/lib/is-object.ts';
+import { cidrContains, parseCidrBlock, parseIp } from '../../../../kubernetes/api/util/ip.ts';
 
 export type Claims = Record<string, unknown>;
 

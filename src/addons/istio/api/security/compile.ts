@@ -1,7 +1,7 @@
 // Translates security objects into a proxy's configuration.
 // Invariant: no field is dropped silently. Whatever cannot be enforced gets an `error`, and fails closed.
 
-import type { KubernetesObject } from '../../../../client/resources.ts';
+import type { KubernetesObject } from '../../../../kubernetes/client/resources.ts';
 import type {
   AuthorizationPolicy,
   AuthorizationRule,

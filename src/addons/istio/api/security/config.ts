@@ -1,6 +1,6 @@
 // The security configuration of one proxy, as istiod sends it.
 
-import type { KubernetesObject } from '../../../../client/resources.ts';
+import type { KubernetesObject } from '../../../../kubernetes/client/resources.ts';
 import type { MeshConfig } from '../mesh-config.ts';
 import type { JwtRule } from '../security.ts';
 

@@ -1,7 +1,7 @@
 // Finds security checks that the proxy cannot run, in kinds other than the security policies. Each becomes a DENY
 // policy for the traffic that it would have checked.
 
-import type { KubernetesObject } from '../../../../client/resources.ts';
+import type { KubernetesObject } from '../../../../kubernetes/client/resources.ts';
 import { proxyPorts } from '../names.ts';
 import type { EnvoyFilter, Sidecar } from '../networking.ts';
 import type { ProxyExtension } from '../security.ts';

@@ -1,7 +1,8 @@
 // Deploys Gateways of the class "istio" and writes statuses, with the controllers of the gateway-api add-on.
 
-import { addonLabel } from '../../../../api/addon-state.ts';
-import { formatTime } from '../../../../api/time.ts';
+import { keyPairError } from '../../../../base/lib/tls/index.ts';
+import { addonLabel } from '../../../../kubernetes/api/addon-state.ts';
+import { formatTime } from '../../../../kubernetes/api/time.ts';
 import {
   configMaps,
   ignoreAlreadyExists,
@@ -10,8 +11,7 @@ import {
   type Resource,
   referenceTo,
   secrets,
-} from '../../../../client/index.ts';
-import { keyPairError } from '../../../../lib/tls/index.ts';
+} from '../../../../kubernetes/client/index.ts';
 import {
   backendTlsPolicies,
   type Gateway,

@@ -1,7 +1,8 @@
 // Runs istiod's Gateway API controllers for as long as the CRDs are installed.
 
-import type { Selection } from '../../../../client/cache/informer-factory.ts';
-import { findCondition } from '../../../../client/conditions.ts';
+import { messageOf } from '../../../../base/lib/errors.ts';
+import type { Selection } from '../../../../kubernetes/client/cache/informer-factory.ts';
+import { findCondition } from '../../../../kubernetes/client/conditions.ts';
 import {
   customResourceDefinitions,
   groupResource,
@@ -9,8 +10,7 @@ import {
   type KubernetesObject,
   type Resource,
   type SharedInformer,
-} from '../../../../client/index.ts';
-import { messageOf } from '../../../../lib/errors.ts';
+} from '../../../../kubernetes/client/index.ts';
 import { backendTlsPolicies, gatewayClasses, gateways, httpRoutes, referenceGrants } from '../../../gateway-api/api.ts';
 import type { ProxySnapshot } from '../../../gateway-api/model/snapshot.ts';
 import type { AddonContext } from '../../../shared/run-controllers.ts';

@@ -1,10 +1,10 @@
 // The ServiceAccount, Deployment and Service that istiod creates for a Gateway, and the parameters that patch them.
 
-import type { ConfigMap, ObjectMeta } from '../../../../api/generated/types.ts';
-import { applyStrategicMergePatch } from '../../../../api/patch/strategic-merge.ts';
-import { parseYamlValue } from '../../../../api/serializer/yaml-parser.ts';
-import { messageOf } from '../../../../lib/errors.ts';
-import { isObject } from '../../../../lib/is-object.ts';
+import { messageOf } from '../../../../base/lib/errors.ts';
+import { isObject } from '../../../../base/lib/is-object.ts';
+import type { ConfigMap, ObjectMeta } from '../../../../kubernetes/api/generated/types.ts';
+import { applyStrategicMergePatch } from '../../../../kubernetes/api/patch/strategic-merge.ts';
+import { parseYamlValue } from '../../../../kubernetes/api/serializer/yaml-parser.ts';
 import type { Gateway, Listener } from '../../../gateway-api/api.ts';
 import {
   managedByLabel,

@@ -1,7 +1,7 @@
 // Finds the CAs that a Gateway API listener verifies clients with. A listener with a problem here is not served.
 
-import type { ConfigMap } from '../../../../api/generated/types.ts';
-import { textOfBase64 } from '../../../../lib/encoding/base64.ts';
+import { textOfBase64 } from '../../../../base/lib/encoding/base64.ts';
+import type { ConfigMap } from '../../../../kubernetes/api/generated/types.ts';
 import type { Gateway, Listener, Reference } from '../../../gateway-api/api.ts';
 import { clientValidationOf } from '../../../gateway-api/model/gateway.ts';
 import { findTarget, groupKind, isPermitted, notPermitted, targetKey } from '../../../gateway-api/model/references.ts';

@@ -1,6 +1,6 @@
 // HTTPRoutes in the mesh, including those whose parent is a Service, which the clients' sidecars apply.
 
-import { keyOf } from '../../../../client/index.ts';
+import { keyOf } from '../../../../kubernetes/client/index.ts';
 import type { HTTPRoute } from '../../../gateway-api/api.ts';
 import { isServiceRef, selectsSection } from '../../../gateway-api/model/attachment.ts';
 import { findTarget, targetKey } from '../../../gateway-api/model/references.ts';

@@ -1,6 +1,6 @@
 // Translates the servers of Istio Gateways, and the VirtualServices bound to them, to listeners and routes.
 
-import { keyOf } from '../../../../client/index.ts';
+import { keyOf } from '../../../../kubernetes/client/index.ts';
 import type { Route, VirtualHost } from '../../../routing/model.ts';
 import { boundHosts, intersectHosts, serverHosts } from '../../api/gateways.ts';
 import type { FilterChain, RouteConfiguration, ServerTls } from '../../proxy/config.ts';

@@ -1,7 +1,7 @@
 // Selects the servers of Istio Gateways that a proxy runs, and groups them by port. Upstream: MergeGateways.
 
-import { keyOf } from '../../../../client/index.ts';
-import { maxPort } from '../../../../lib/integer-limits.ts';
+import { maxPort } from '../../../../base/lib/integer-limits.ts';
+import { keyOf } from '../../../../kubernetes/client/index.ts';
 import type { RouteSource } from '../../../routing/model.ts';
 import { classifyServer, type GatewayServer, serverHosts } from '../../api/gateways.ts';
 import { hasLabels, type IstioGateway, proxyPorts } from '../../api/index.ts';

@@ -1,6 +1,6 @@
 // Translates objects for one sidecar of a small mesh: a client, and a Service "api" with the versions v1 and v2.
 
-import { type KubernetesObject, keyOf } from '../../../../client/index.ts';
+import { type KubernetesObject, keyOf } from '../../../../kubernetes/client/index.ts';
 import { selectByDomain } from '../../../routing/route-table.ts';
 import { defaultMeshConfig, type MeshConfig } from '../../api/index.ts';
 import { trafficConfigFor } from '../proxy-config.ts';

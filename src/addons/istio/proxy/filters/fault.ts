@@ -1,6 +1,6 @@
 // Fault injection. It runs before the router, so the route's own timeout and retries do not see the fault.
 
-import { sleep } from '../../../../env/clock.ts';
+import { sleep } from '../../../../base/env/clock.ts';
 import { LocalReply } from '../../../routing/local-reply.ts';
 import type { MeshFilter, ProxyContext } from '../hooks.ts';
 

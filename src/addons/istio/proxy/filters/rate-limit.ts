@@ -1,7 +1,7 @@
 // Envoy's local rate limit: token buckets that refill continuously.
 
-import { monotonic } from '../../../../lib/async/date-steps.ts';
-import { hostnameOf, textResponse } from '../../../../lib/http/message.ts';
+import { monotonic } from '../../../../base/lib/async/date-steps.ts';
+import { hostnameOf, textResponse } from '../../../../base/lib/http/message.ts';
 import type { RateLimit } from '../../../routing/model.ts';
 import { selectByDomain } from '../../../routing/route-table.ts';
 import { changeHeaders } from '../../../routing/transform.ts';

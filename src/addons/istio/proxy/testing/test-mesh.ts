@@ -1,15 +1,15 @@
 // Proxies and applications on an in-memory network with traffic capture, in virtual time. Tests supply the
 // configuration in place of istiod.
 
-import { socketPair } from '../../../../cri/hollow/hosted/socket.ts';
-import type { ContainerHost } from '../../../../cri/hosted-container.ts';
-import { readText } from '../../../../lib/http/body.ts';
-import { type ClientRequest, HttpClient } from '../../../../lib/http/client.ts';
-import { textResponse } from '../../../../lib/http/message.ts';
-import { TestNetwork } from '../../../../lib/http/testing/test-network.ts';
-import type { SocketAddress } from '../../../../lib/socket.ts';
-import { acceptTls, connectTls } from '../../../../lib/tls/index.ts';
-import { issueCertificate } from '../../../../lib/tls/testing/certificates.ts';
+import { readText } from '../../../../base/lib/http/body.ts';
+import { type ClientRequest, HttpClient } from '../../../../base/lib/http/client.ts';
+import { textResponse } from '../../../../base/lib/http/message.ts';
+import { TestNetwork } from '../../../../base/lib/http/testing/test-network.ts';
+import { socketPair } from '../../../../base/lib/memory-socket.ts';
+import type { SocketAddress } from '../../../../base/lib/socket.ts';
+import { acceptTls, connectTls } from '../../../../base/lib/tls/index.ts';
+import { issueCertificate } from '../../../../base/lib/tls/testing/certificates.ts';
+import type { ContainerHost } from '../../../../kubernetes/cri/hosted-container.ts';
 import { Counters } from '../../../routing/counters.ts';
 import type { Route, UpstreamCluster } from '../../../routing/model.ts';
 import type { RequestRecord } from '../../../routing/request-record.ts';

@@ -9,7 +9,7 @@ import {
   type TrafficEnd,
 } from '../../../../addons/istio/api/records.ts';
 import { proxyTypeOf } from '../../../../addons/istio/api/workloads.ts';
-import type { Pod } from '../../../../api/generated/types.ts';
+import type { Pod } from '../../../../kubernetes/api/generated/types.ts';
 
 export interface GraphNode {
   id: string;

@@ -2,7 +2,7 @@
 
 import { hasFailed, isTcp, type MeshRecord, withoutPort } from '../../../../addons/istio/api/records.ts';
 import type { Attempt, Decision, ResponseFlag, RouteSource } from '../../../../addons/routing/request-record.ts';
-import { pluralize } from '../../../../lib/pluralize.ts';
+import { pluralize } from '../../../../base/lib/pluralize.ts';
 import { code, sentence } from '../../../explanation.ts';
 import { serverRecords, wasSentTo } from './calls.ts';
 import { formatLatency, reporterLabel } from './labels.ts';

@@ -1,7 +1,7 @@
 // Assembles traces. Spans are joined only by the IDs in propagated headers, never by timing.
 
 import type { MeshRecord } from '../../../../addons/istio/api/records.ts';
-import { pluralize } from '../../../../lib/pluralize.ts';
+import { pluralize } from '../../../../base/lib/pluralize.ts';
 import { podOf } from './calls.ts';
 import { formatLatency, reporterLabel } from './labels.ts';
 

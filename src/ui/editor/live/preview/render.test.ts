@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { filesUnder } from '../../../../files/files-under.ts';
-import { TextFiles } from '../../../../files/testing/text-files.ts';
+import { filesUnder } from '../../../../base/files/files-under.ts';
+import { TextFiles } from '../../../../base/files/testing/text-files.ts';
 import { render } from './render.ts';
 import { commandOf, errorLocation, targetOf } from './target.ts';
 

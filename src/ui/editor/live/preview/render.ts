@@ -1,17 +1,17 @@
 // Runs `helm template` or `kubectl kustomize` without a cluster, network access or writes.
 
-import { findCall } from '../../../../command/call.ts';
-import { UsageError } from '../../../../command/errors.ts';
-import { Flags } from '../../../../command/flags.ts';
-import { absolute, home } from '../../../../files/path.ts';
-import { commonFlags } from '../../../../helm/commands/flags.ts';
-import { template } from '../../../../helm/commands/template.ts';
-import type { HelmIo } from '../../../../helm/context.ts';
-import { command as kustomize } from '../../../../kubectl/commands/kustomize.ts';
-import type { KubectlFiles } from '../../../../kubectl/io.ts';
-import { globalFlags, Kube } from '../../../../kubectl/kube.ts';
-import { createKubeconfig } from '../../../../kubectl/kubeconfig.ts';
-import { messageOf } from '../../../../lib/errors.ts';
+import { findCall } from '../../../../base/command/call.ts';
+import { UsageError } from '../../../../base/command/errors.ts';
+import { Flags } from '../../../../base/command/flags.ts';
+import { absolute, home } from '../../../../base/files/path.ts';
+import { messageOf } from '../../../../base/lib/errors.ts';
+import { commonFlags } from '../../../../tools/helm/commands/flags.ts';
+import { template } from '../../../../tools/helm/commands/template.ts';
+import type { HelmIo } from '../../../../tools/helm/context.ts';
+import { command as kustomize } from '../../../../tools/kubectl/commands/kustomize.ts';
+import type { KubectlFiles } from '../../../../tools/kubectl/io.ts';
+import { globalFlags, Kube } from '../../../../tools/kubectl/kube.ts';
+import { createKubeconfig } from '../../../../tools/kubectl/kubeconfig.ts';
 import { kubectlClock } from '../../../state/kubectl.ts';
 import { pageNow } from '../../../state/page-time.ts';
 import type { Target } from './target.ts';

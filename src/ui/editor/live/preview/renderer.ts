@@ -1,8 +1,8 @@
 // Renders in a worker, which can be terminated when a template or a regular expression runs away.
 
 import * as Comlink from 'comlink';
-import { filesUnder } from '../../../../files/files-under.ts';
-import type { ShellFiles } from '../../../../files/shell-files.ts';
+import { filesUnder } from '../../../../base/files/files-under.ts';
+import type { ShellFiles } from '../../../../base/files/shell-files.ts';
 import { later } from '../../../state/page-time.ts';
 import type { Rendering, Sources } from './render.ts';
 import type { RenderApi } from './render.worker.ts';

@@ -1,8 +1,8 @@
 // Finds the chart or kustomization that a file belongs to.
 
-import { basename, dirname, nameOf, pathOf } from '../../../../files/path.ts';
-import { shellQuote } from '../../../../lib/shell-quote.ts';
-import { isKustomizationName } from '../../../../manifests/limits.ts';
+import { basename, dirname, nameOf, pathOf } from '../../../../base/files/path.ts';
+import { shellQuote } from '../../../../base/lib/shell-quote.ts';
+import { isKustomizationName } from '../../../../tools/manifests/limits.ts';
 
 export interface Target {
   tool: 'helm' | 'kustomize';
