@@ -1,4 +1,4 @@
-// The limits of a Dockerfile. docs/docker/build-reference.md states them.
+// The limits of a Dockerfile. docs/docker/build-reference.md states the main ones.
 
 export const maxDockerfileLength = 4 << 20;
 /** With continuation lines, but without here-documents. BuildKit has this limit for each line. */

@@ -1,4 +1,4 @@
-// Limits on Debian's packages and indexes. The manual states them, in docs/docker/.
+// Limits on Debian's packages and indexes. docs/docker/packages.md states the one that users meet.
 
 import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
 import { MirrorError } from '../mirror/upstream.ts';

@@ -1,4 +1,4 @@
-// The limits of the shortcuts, which docs/docker/packages.md states. Beyond them, the real npm runs.
+// The limits of the shortcuts, which docs/docker/build-reference.md states. Beyond them, the real npm runs.
 
 import { formatMegabytes } from '../../base/lib/encoding/bytes.ts';
 

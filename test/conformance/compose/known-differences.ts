@@ -1,5 +1,5 @@
 // Where our `config` may differ from the real one, although no warning names that very key.
-// docs/docker/compose.md states each of them.
+// docs/docker/compose.md states those that a user is likely to meet.
 
 import { isDeepStrictEqual } from 'node:util';
 import { cleanPath } from '../../../src/base/files/path.ts';
