@@ -2,7 +2,8 @@
 // proxy) uses no Worker, window, Node API or wall clock. Its Env is backed by a Web Worker (the page), a simulation
 // with virtual time (tests) or a Node process (headless cluster, benchmarks).
 //
-// Invariant: only src/base/env/ uses ambient time, timers, randomness, sockets or storage (enforced by lint/ambient.grit).
+// Invariant: only src/base/env/ uses ambient time, timers or randomness (lint/ambient.grit), and no component uses a
+// global or a module of its host (biome.json, whose rules can tell a global from a variable of the same name).
 
 import type { BlockStore } from './block-store.ts';
 import type { Clock } from './clock.ts';

@@ -10,13 +10,13 @@ import {
   type Suggestion,
   suggestionsAt,
 } from '../../../tools/manifests/references/completion.ts';
-import { bundledImages } from '../../../tools/manifests/references/images.ts';
 import { definitionAt, type FileLocation, usagesAt } from '../../../tools/manifests/references/navigation.ts';
 import type { Resolver } from '../../../tools/manifests/references/resolver.ts';
 import { documentAt } from '../../../tools/manifests/schema/cursor.ts';
 import type { ExtensionHost } from '../extensions/extension.ts';
 import * as monaco from '../monaco/monaco-api.ts';
 import { rangeOf } from '../monaco/ranges.ts';
+import { bundledImages } from './bundled-images.ts';
 
 /** Runs a query with `file` in place of its last parsed version, once the kinds that it needs have loaded. */
 export type Query = <T>(file: ManifestFile, run: (resolver: Resolver) => T) => Promise<T>;

@@ -4,7 +4,7 @@ import { downloadCurrentJson } from '../../../base/env/download.ts';
 import { dockerHubPrefix } from '../../../kubernetes/cri/image-reference.ts';
 import type { Descriptor } from '../../../nodes/image-store/bundled-registry.ts';
 import { repositoryOf, tagsOf } from '../../../nodes/image-store/catalogue.ts';
-import type { Suggestion } from './completion.ts';
+import type { Suggestion } from '../../../tools/manifests/references/completion.ts';
 
 let cached: Suggestion[] | undefined;
 
