@@ -15,17 +15,24 @@ type Files = Map<string, string | Uint8Array>;
 export const manualPackages = ['docsify', 'common-tags', 'marked', 'minisearch', 'prismjs', 'tinydate'];
 
 const read = (path: string) => readFileSync(join(root, path));
-const isPage = (path: string) => /^(docs\/.+|CHANGELOG|CONTRIBUTING)\.md$/.test(path);
+const isPage = (path: string) => /^(docs\/(?!contributing\/).+|CHANGELOG)\.md$/.test(path);
+/** The last section of the contents, which lists the pages that only the repository has. */
+const contributingSection = /^## Contributing$.*/ms;
 const lessonText = /^lessons\/(?<id>[^/]+)\/lesson\.md$/;
 
 /** Converts a path in the repository to one in the site's docs/. */
 const sitePath = (path: string) => path.replace(/^docs\//, '');
 
-/** The manual's pages, by their path in the repository. */
+/** The users' pages, by their path in the repository. */
 export function manualPages(): string[] {
   const names = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
   const paths = names.map((name) => `docs/${name.replaceAll('\\', '/')}`);
-  return [...paths.filter(isPage).sort(), 'CHANGELOG.md', 'CONTRIBUTING.md'];
+  return [...paths.filter(isPage).sort(), 'CHANGELOG.md'];
+}
+
+function pageText(page: string): string {
+  const text = read(page).toString();
+  return page === 'docs/README.md' ? text.replace(contributingSection, '') : text;
 }
 
 /**
@@ -59,7 +66,7 @@ const withFigures = (text: string) =>
   );
 
 function addPage(page: string, files: Files): void {
-  let text = withFigures(read(page).toString());
+  let text = withFigures(pageText(page));
   marked.walkTokens(marked.lexer(text), (token) => {
     if (token.type === 'link' || token.type === 'image')
       text = text.replaceAll(`](${token.href})`, `](${siteLink(page, token.href, files)})`);
@@ -94,7 +101,7 @@ function anchorOf(heading: string): string {
 function sections(path: string) {
   const route = sitePath(path).replace(/\.md$/, '');
   const found: { id: string; file: string; page: string; title: string; text: string }[] = [];
-  for (const token of marked.lexer(read(path).toString())) {
+  for (const token of marked.lexer(pageText(path))) {
     const text = plainText(token);
     if (token.type === 'heading') {
       const pageTitle = found[0]?.title ?? text;

@@ -43,7 +43,9 @@ function resolves(page: string, href: string): boolean {
   return !anchor || tokens(read(target)).some((token) => token.type === 'heading' && slug(token.text) === anchor);
 }
 
-describe.each(['README.md', 'SECURITY.md', 'CHANGELOG.md', ...manual])('%s', (page) => {
+const contributorPages = readdirSync(join(root, 'docs/contributing')).map((name) => `docs/contributing/${name}`);
+
+describe.each(['README.md', 'SECURITY.md', 'CONTRIBUTING.md', ...manual, ...contributorPages])('%s', (page) => {
   test('relative links and anchors resolve', () => {
     expect(relativeLinks(read(page)).filter((href) => !resolves(page, href))).toEqual([]);
   });
@@ -82,6 +84,7 @@ test('the built manual lists every page in its sidebar, and has every file that 
   }
   const paths = links.map((href) => href.replace(/#.*/, ''));
   expect(paths.filter((path) => path !== '' && path !== '../' && !files.has(path))).toEqual([]);
+  expect([...files.keys()].filter((name) => /contributing/i.test(name))).toEqual([]);
   // Unlike GitHub, Docsify puts an underscore before an anchor that starts with a digit.
   expect(links.filter((href) => /#\d/.test(href))).toEqual([]);
 });
@@ -92,4 +95,5 @@ test('links from help, hints and errors resolve', () => {
     .flatMap((name) => read(`src/${name}`).match(/(?<=(manualUrl\(\s*|manual: )')[^']+/g) ?? []);
   expect(sections).toContain('reference/helm.md#differences');
   expect(sections.filter((section) => !resolves('docs/README.md', section))).toEqual([]);
+  expect(sections.filter((section) => /contributing/i.test(section))).toEqual([]);
 });

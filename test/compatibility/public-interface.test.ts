@@ -27,7 +27,7 @@ const firstColumnIn = (markdown: string) => markdown.match(/(?<=^\| )`.+?(?= \|)
 const flagsIn = (text: string): string[] => text.match(/(?<![\w-])--[a-z][a-z-]*/g) ?? [];
 
 /** Privacy lists caches whose names look like commands. */
-const skippedPage = /contributing|privacy/i;
+const skippedPage = /privacy/;
 const userPages = ['README.md', ...manualPages().filter((page) => !skippedPage.test(page))];
 const userCode = userPages.flatMap((page) => codeIn(read(page)));
 

@@ -17,16 +17,16 @@ test('the local server redirects /docs and /docs/PAGE to the manual', async ({ p
 
 test('an unknown address is searched for, and an unknown heading shows its page', async ({ page }) => {
   const article = page.locator('article');
-  await page.goto('/docs/#/etcd.md?id=leases');
+  await page.goto('/docs/#/etcd.md?id=recovery');
   await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible();
-  await expect(article.getByRole('searchbox')).toHaveValue('etcd leases');
+  await expect(article.getByRole('searchbox')).toHaveValue('etcd recovery');
   await article
-    .getByRole('link', { name: /› Leases/ })
+    .getByRole('link', { name: /etcd › Recovery/ })
     .first()
     .click();
-  await expect(page.getByRole('heading', { name: 'Leases' })).toBeInViewport();
+  await expect(page.getByRole('heading', { name: 'Recovery' })).toBeInViewport();
   await page.goBack();
-  await expect(article.getByRole('searchbox')).toHaveValue('etcd leases');
+  await expect(article.getByRole('searchbox')).toHaveValue('etcd recovery');
 
   await page.goto('/docs/#/cli');
   await expect(article.locator('search a').first()).toHaveAttribute('href', /^#\/reference\/cli\?/);
@@ -71,7 +71,7 @@ test('search results have unique anchors that match the rendered headings', asyn
   const sections: { id: string }[] = await (await request.get('/docs/search.json')).json();
   const ids = sections.map(({ id }) => id.split('?id='));
   expect(new Set(sections.map(({ id }) => id)).size).toBe(sections.length);
-  for (const route of ['#/contributing/architecture', '#/learning/diagnoses']) {
+  for (const route of ['#/reference/differences', '#/learning/diagnoses']) {
     await page.goto(`/docs/${route}`);
     await expect
       .poll(() => page.locator('article :has(> .anchor)').evaluateAll((all) => all.map(({ id }) => id)))
