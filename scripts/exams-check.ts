@@ -1,4 +1,10 @@
 // npm run exams:check: verifies the exam tasks, or whole papers. See docs/contributing/course-maintenance.md.
+//
+//   --seeds=N, --seed=N  how many variations to run, and the first seed
+//   --quick              uses one exam's cluster, and runs the scripts side by side
+//   --linux              uses Linux nodes in real time, and includes the tasks that need them
+//   --papers=N           instead solves N papers of each exam, or of --exam=NAME
+//   --skip-faults        with --papers, gives up the cluster fault and leaves the node broken
 
 import { memoryFiles } from '../src/base/files/memory-files.ts';
 import { messageOf } from '../src/base/lib/errors.ts';

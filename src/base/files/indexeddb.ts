@@ -1,4 +1,7 @@
 // File trees stored in IndexedDB, one per database.
+//
+// They are built on `idb`, because memfs has no IndexedDB backend, lightning-fs has no synchronous reads, and ZenFS is
+// under the LGPL.
 
 import { deleteDB } from 'idb';
 import { FileTree } from './file-tree.ts';

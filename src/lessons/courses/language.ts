@@ -1,4 +1,7 @@
 // The language that a course declares for its own text.
+//
+// It is set only on that text, because <html lang> is the language of the interface. Firefox translates only elements
+// in the language that it translates from, so it leaves that text alone.
 
 /** The HTML attributes of text in that language. */
 export interface TextLanguage {

@@ -1,5 +1,13 @@
 // Opens a browser profile written by a released build with the current one.
 // See docs/contributing/testing.md.
+//
+//   --from=RELEASE              a commit or version from releases.ts (default: all)
+//   --old=FOLDER, --new=FOLDER  existing builds, in place of one from the Git history and of dist
+//   --browser=NAME              chromium or firefox (default: both)
+//   --old-tab=STATE             closed, or open to keep a tab of 0.3 running (default: both)
+//   --profiles=FOLDER           keeps the old profiles for later runs; --write-only stops once they are written
+//   --no-restore                does not restore the backup
+//   --port=N                    the port of both builds; the backup is restored on the next one
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

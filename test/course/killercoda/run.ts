@@ -1,5 +1,10 @@
 // Takes Killercoda scenarios, each in its own cluster, and reports how far each gets. Scripts run only in Drydock's
-// shell, without internet access. Usage is in docs/contributing/evaluation.md.
+// shell, without internet access. The results are in docs/contributing/evaluation.md.
+//
+//   node test/course/killercoda/run.ts FOLDER [NAME...]   or a zip; on simulated hollow nodes
+//   --linux, --first=N, --jobs=N, --out=DIR               the nodes, how many scenarios, how many at once, the logs
+//   --solutions=DIR                                       DIR/NAME.1.sh replaces the first verified step's solution
+//   --list                                                only lists missing commands, images, hosts and installers
 
 import { fork } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

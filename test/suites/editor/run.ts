@@ -1,5 +1,5 @@
 // Measures the editor's checks on directories of manifests, such as course repositories.
-// See docs/contributing/testing.md.
+// See docs/contributing/evaluation.md.
 //
 //   node test/suites/editor/run.ts DIRECTORY... [--mistakes=100] [--seed=1] [--files=N] [--dist=dist] [--port=4791]
 

@@ -1,5 +1,8 @@
 // Executes parsed templates. Execution is a generator, so that one implementation runs synchronously for kubectl, and
 // asynchronously for Helm, whose functions call the API server and whose long renders must be interruptible.
+//
+// Go's own engine would be exact, but as WebAssembly it is a download of 1.3 MB gzipped, even without Sprig, and
+// kubectl would need it too.
 
 import { messageOf } from '../errors.ts';
 import { show } from './format.ts';

@@ -1,5 +1,7 @@
 // Plays one schedule: the program starts, and the user makes each change once the cluster has come to rest.
 //
+// Every run starts from the beginning, because a program's memory cannot be copied.
+//
 // Invariant: up to its last fault, a run in virtual time is the same as the run of the schedule without that fault.
 
 import type { World } from '../../assignments/simulation/world.ts';

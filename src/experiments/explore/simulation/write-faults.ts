@@ -1,4 +1,7 @@
 // The faults before and after each write of the program.
+//
+// A conflict is a real change by another client, so it also causes a watch event. A program that relies on that event
+// instead of a retry is correct.
 
 import type { Sender } from '../../assignments/simulation/world.ts';
 import type { FaultDetails } from '../faults.ts';

@@ -1,4 +1,6 @@
 // Decides which rows need more than one seed.
+//
+// Anything new that makes placement matter must be added to its conditions.
 
 import { deepEqual } from '../../../base/lib/deep-equal.ts';
 import { matches } from '../../../kubernetes/api/selection/requirement.ts';

@@ -3,6 +3,9 @@
 // Translators replace, merge, drop and reorder the nodes that Svelte holds references to. Just before the page changes
 // a translated element, this module puts the original nodes back. The translator then finds new text, and translates
 // it. Only the page's own changes bring back the original text, so the two cannot loop.
+//
+// It does not cover a translator that runs as a script of the page, or the presenter's notes window. It depends on how
+// Svelte reads the DOM, so run test/browser/translation.test.ts after upgrading Svelte.
 
 import { interceptAnchorReads, interceptSiblingReads, interceptWrites } from './dom-writes.ts';
 import { Originals } from './originals.ts';

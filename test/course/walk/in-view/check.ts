@@ -1,4 +1,4 @@
-// Measures whether what each step refers to is in view. The method is in docs/contributing/testing.md.
+// Measures whether what each step refers to is in view. See docs/contributing/course-maintenance.md.
 // Clicks are dispatched as events, because Playwright's own would scroll.
 
 import type { Page } from '@playwright/test';
