@@ -30,7 +30,11 @@ export function emulatedContainers({ status }: Pod): string[] {
   return bracketedNames.exec(message)?.groups?.names?.split(' ') ?? [];
 }
 
-/** How much longer a program takes to start on a Linux node than on real hardware, at the slow end. */
+/**
+ * How much longer a program takes to start on a Linux node than on real hardware, at the slow end: that of Python and
+ * Node.js, whose code runs once and so is interpreted. It errs on that side because the allowance bounds mistakes. A
+ * slow program does not slow its node's clock, because a `sleep` in the pod beside it would then be this much longer.
+ */
 export const emulationSlowdown = 100;
 /** The further factor for an amd64 program. */
 export const amd64Slowdown = 10;
