@@ -5,6 +5,9 @@ import type { ContainerHost, HostedContainers } from '../../kubernetes/cri/hoste
 import type * as cri from '../../kubernetes/cri/runtime.ts';
 import { ContainerLog } from './log.ts';
 
+export const SIGKILL = 9;
+export const killedExitCode = 128 + SIGKILL;
+
 export type ProbeListener = (changed: 'files' | 'process') => void;
 
 /** The simulated timing of a container, and how far it has come. */

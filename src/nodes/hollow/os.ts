@@ -68,7 +68,7 @@ export class HollowOs implements node.NodeOs {
   async configureNetwork(config: node.NodeNetworkConfig): Promise<void> {
     this.hostname = config.nodeName;
     this.network = config;
-    this.runtime.usePodCidr(config.podCidr);
+    this.runtime.pods.usePodCidr(config.podCidr);
   }
 
   async applyNftables(script: string): Promise<void> {
@@ -145,14 +145,14 @@ export class HollowOs implements node.NodeOs {
   }
 
   async dial(host: string, port: number): Promise<Duplex> {
-    const servesWebhook = this.runtime.servesWebhookAt(host, this.isNodeAddress(host));
+    const servesWebhook = this.runtime.pods.servesWebhookAt(host, this.isNodeAddress(host));
     if (servesWebhook) return (await loadModule(() => import('./timed-webhook.ts'))).connectToWebhook(this.env.clock);
     if (servesWebhook === false)
       throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: connect: connection refused`);
 
     const { hosting } = this.runtime;
     const isNodeAddress = false;
-    if (!hosting || (!hosting.loaded && this.runtime.simulatesAt(host, isNodeAddress)))
+    if (!hosting || (!hosting.loaded && this.runtime.pods.simulatesAt(host, isNodeAddress)))
       throw new RuntimeError('Unavailable', `dial tcp ${host}:${port}: ${noTrafficNotice}`);
     const { network } = await hosting.load();
     return network.dial(network.node, host, port);
@@ -182,7 +182,7 @@ export class HollowOs implements node.NodeOs {
   }
 
   private probe(host: string, port: number, context: string): node.ProbeOutcome {
-    if (this.runtime.simulatesAt(host, this.isNodeAddress(host))) return { success: true, message: '' };
+    if (this.runtime.pods.simulatesAt(host, this.isNodeAddress(host))) return { success: true, message: '' };
     return { success: false, message: `${context}dial tcp ${host}:${port}: connect: connection refused` };
   }
 }

@@ -3,11 +3,16 @@
 // A pod's launch time begins with its sandbox, and covers its init containers and sidecars. Only regular containers
 // therefore take time to start up and to shut down.
 
-import type { Clock } from '../../base/env/clock.ts';
+import { type Clock, sleep } from '../../base/env/clock.ts';
 import { parseDuration } from '../../base/lib/go-duration.ts';
 import { runTimeAnnotation, timingAnnotations } from '../../kubernetes/api/helpers/simulated-timing.ts';
-import type { ContainerConfig, StartOptions } from '../../kubernetes/cri/runtime.ts';
-import { type Container, type ContainerTiming, notifyProbes } from './container.ts';
+import {
+  type ContainerConfig,
+  type ExecResult,
+  RuntimeError,
+  type StartOptions,
+} from '../../kubernetes/cri/runtime.ts';
+import { type Container, type ContainerTiming, killedExitCode, notifyProbes } from './container.ts';
 import type { Sandbox } from './hosting.ts';
 
 /** Undefined if the pod has none of the annotations. One that is missing or invalid counts as 0. */
@@ -28,6 +33,10 @@ export function containerTiming(
 }
 
 const terminatedExitCode = 143;
+
+/** The error of a command that outlasts the timeout of `execSync`. */
+export const timedOut = (seconds: number) =>
+  new RuntimeError('DeadlineExceeded', `timeout ${seconds}s exceeded: context deadline exceeded`);
 
 interface TimedRunnerParts {
   clock: Clock;
@@ -56,6 +65,25 @@ export class TimedRunner {
     const remaining = container.status.startedAt + timing.startupMs - clock.now();
     if (remaining <= 0) this.#setPhase(container, timing, 'serving');
     else container.timer = clock.after(remaining, () => this.#setPhase(container, timing, 'serving'));
+  }
+
+  async untilLaunched({ launchedAt }: ContainerTiming, signal: AbortSignal | undefined): Promise<void> {
+    const remaining = launchedAt - this.#parts.clock.now();
+    if (remaining > 0) await sleep(this.#parts.clock, remaining, signal);
+  }
+
+  /** A hook takes as long as its command sleeps, unless the timeout or the container's exit comes first. */
+  async runHook(container: Container, command: string[], timeoutSeconds: number): Promise<ExecResult> {
+    const sleepMs = sleepTimeOf(command, container.config.envs);
+    const limitMs = timeoutSeconds > 0 ? timeoutSeconds * 1000 : Number.MAX_SAFE_INTEGER;
+    const exitCode = await new Promise<number>((resolve, reject) => {
+      const cancel = this.#parts.clock.after(Math.min(sleepMs, limitMs), () => {
+        if (sleepMs > limitMs) reject(timedOut(timeoutSeconds));
+        else resolve(0);
+      });
+      container.onExit.push(cancel, () => resolve(killedExitCode));
+    });
+    return { stdout: new Uint8Array(), stderr: new Uint8Array(), exitCode };
   }
 
   #exitAfterRun(container: Container, { runMs }: ContainerTiming): void {
