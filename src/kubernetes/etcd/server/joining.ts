@@ -20,6 +20,8 @@ const helloTimeoutMs = 10_000;
 /** ms after which peers that respond but do not admit this member count as having no quorum. */
 const joinTimeout = 30_000;
 
+export type DiscoveryHost = Pick<EtcdMember, 'config' | 'clock' | 'halted' | 'peers' | 'timeout'>;
+
 /** Why a member has no identity. 'removed': its data is that of a member that was removed. */
 export type DiskState = 'empty' | 'damaged' | 'removed';
 
@@ -28,7 +30,7 @@ export type DiskState = 'empty' | 'damaged' | 'removed';
  * continues after `noQuorum`.
  */
 export async function findIdentity(
-  member: EtcdMember,
+  member: DiscoveryHost,
   incarnation: string,
   replies: Map<string, HelloReply>,
   { disk, noQuorum }: { disk: DiskState; noQuorum(): void },
@@ -84,7 +86,7 @@ export async function findIdentity(
 }
 
 /** Throws if the responder's cluster does not expect this member. */
-function checkStanding({ config }: EtcdMember, { standing, announced }: HelloReply, disk: DiskState): void {
+function checkStanding({ config }: DiscoveryHost, { standing, announced }: HelloReply, disk: DiskState): void {
   const { state, members = [] } = config.initialCluster ?? {};
   if (state === 'rejoin') return;
   const hasWrongCount = typeof standing !== 'number' || (announced && standing !== members.length);
@@ -94,7 +96,7 @@ function checkStanding({ config }: EtcdMember, { standing, announced }: HelloRep
 
 /** Requests admission to a running cluster with a new ID. */
 async function join(
-  member: EtcdMember,
+  member: DiscoveryHost,
   peer: string,
   identity: Identity,
   begun: number,

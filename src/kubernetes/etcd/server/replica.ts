@@ -219,6 +219,12 @@ export class Replica {
     this.pending.clear();
   }
 
+  /** The index, term and configuration of the applied state. */
+  get appliedPoint() {
+    const { raft, applied } = this;
+    return { index: applied, term: raft.log.termAt(applied) ?? 0, conf: raft.conf };
+  }
+
   /** The last index of the log that is on disk. Undefined while a leader's snapshot is being installed. */
   get durableIndex(): number | undefined {
     const { handedOver } = this.raft.log;
