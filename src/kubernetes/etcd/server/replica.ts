@@ -13,6 +13,7 @@ import type { WatchHub } from '../mvcc/watch-hub.ts';
 import type { Raft } from '../raft/raft.ts';
 import { type ConfChange, type Entry, EntryKind, type Message, type Snapshot, type Unsaved } from '../raft/types.ts';
 import type { Command } from './commands.ts';
+import { type PendingRead, ReadQueue } from './read-queue.ts';
 import { loadSnapshot, type StateHead } from './snapshot.ts';
 import type { Outcome, State } from './state.ts';
 
@@ -54,11 +55,6 @@ interface Proposal {
   term?: number;
 }
 
-interface PendingRead {
-  deadline: number;
-  done(error?: EtcdError): void;
-}
-
 /** Maximum proposals per append, and pending commands before tooManyRequests. */
 const maxBatch = 4096;
 const maxPending = 20_000;
@@ -95,9 +91,7 @@ export class Replica {
   private readonly pending = new Map<string, Pending>();
   /** The IDs of the forwarded proposals accepted in `term`, in two generations, so that the older can be dropped. */
   private taken = { term: 0, newer: new Set<string>(), older: new Set<string>() };
-  private waitingReads: PendingRead[] = [];
-  private readonly requestedReads = new Map<string, PendingRead[]>();
-  private confirmedReads: { index: number; reads: PendingRead[] }[] = [];
+  private readonly reads: ReadQueue;
   /** The role, term and leader that the host was last notified of. */
   private notifiedRole = '';
   /** The state machine's applied index. `raft.log.applied` runs ahead of it while a batch or snapshot is pending. */
@@ -111,6 +105,7 @@ export class Replica {
     this.tag = options.tag;
     this.timeout = options.timeout;
     this.applied = raft.log.applied;
+    this.reads = new ReadQueue(raft, () => this.nextId());
   }
 
   /** Replicates and applies a command. After a timeout, it may still be applied. */
@@ -129,7 +124,7 @@ export class Replica {
       done({ error: this.refusal ?? etcdError('tooManyRequests') });
       return;
     }
-    const id = `${this.tag}.${++this.counter}`;
+    const id = this.nextId();
     this.pending.set(id, { command, deadline: this.host.now() + this.timeout, done });
     const proposal: Proposal = {
       id,
@@ -143,7 +138,7 @@ export class Replica {
 
   /** Calls `done` once the change is applied. It was checked against this leader's state, so it is never forwarded. */
   proposeConfChange(change: ConfChange, done: Pending['done']): void {
-    const id = `${this.tag}.${++this.counter}`;
+    const id = this.nextId();
     this.pending.set(id, { command: undefined, deadline: this.host.now() + this.timeout, done });
     const context = JSON.stringify({ id, context: change.context });
     this.queue.push({
@@ -155,9 +150,9 @@ export class Replica {
     this.schedule();
   }
 
-  /** `done` when everything committed before the call is applied here. */
+  /** Calls `done` when everything committed before the call is applied here. */
   readIndex(done: PendingRead['done']): void {
-    this.waitingReads.push({ deadline: this.host.now() + this.timeout, done });
+    this.reads.add({ deadline: this.host.now() + this.timeout, done });
     this.schedule();
   }
 
@@ -234,15 +229,12 @@ export class Replica {
   }
 
   takeAllReads(): PendingRead[] {
-    const reads = [
-      ...this.waitingReads,
-      ...[...this.requestedReads.values()].flat(),
-      ...this.confirmedReads.flatMap((confirmed) => confirmed.reads),
-    ];
-    this.waitingReads = [];
-    this.requestedReads.clear();
-    this.confirmedReads = [];
-    return reads;
+    return this.reads.takeAll();
+  }
+
+  /** A request ID that is unique in the cluster. */
+  private nextId(): string {
+    return `${this.tag}.${++this.counter}`;
   }
 
   private schedule(): void {
@@ -260,17 +252,14 @@ export class Replica {
     let busy = true;
     while (busy && !this.stopped) {
       this.flushProposals();
-      this.flushReads();
+      this.reads.flush();
       const { messages, unsaved, committed, reads } = this.raft.ready(!this.writing);
       for (const message of messages) this.host.send(message);
       if (unsaved) this.write(unsaved);
       if (committed.length > 0) this.apply(committed);
-      for (const { context, index } of reads) {
-        const requested = this.requestedReads.get(context);
-        this.requestedReads.delete(context);
-        if (requested) this.confirmedReads.push({ index, reads: requested });
-      }
-      if (this.confirmedReads.length > 0) this.completeReads();
+      for (const { context, index } of reads) this.reads.confirm(context, index);
+      // Not `raft.log.applied`, which is ahead while a snapshot is pending.
+      this.reads.complete(this.applied);
       busy = unsaved !== undefined || committed.length > 0 || messages.length > 0 || reads.length > 0;
     }
     this.noticeLeader();
@@ -299,26 +288,6 @@ export class Replica {
     this.pending.delete(id);
     this.queue = this.queue.filter((proposal) => proposal.id !== id);
     pending?.done({ error });
-  }
-
-  /** Batches waiting reads into one ReadIndex request. Only one is in flight at a time. */
-  private flushReads(): void {
-    if (this.waitingReads.length === 0 || this.requestedReads.size > 0) return;
-    const context = `${this.tag}.${++this.counter}`;
-    this.requestedReads.set(context, this.waitingReads);
-    this.waitingReads = [];
-    if (this.raft.readIndex(context)) return;
-    this.waitingReads = this.requestedReads.get(context) ?? [];
-    this.requestedReads.delete(context);
-  }
-
-  private completeReads(): void {
-    // Not `raft.log.applied`, which is ahead while a snapshot is pending.
-    const { applied } = this;
-    const ready = this.confirmedReads.filter((confirmed) => confirmed.index <= applied);
-    if (ready.length === 0) return;
-    this.confirmedReads = this.confirmedReads.filter((confirmed) => confirmed.index > applied);
-    for (const { reads } of ready) for (const read of reads) read.done();
   }
 
   private write(unsaved: Unsaved): void {
@@ -402,11 +371,7 @@ export class Replica {
     const role = `${this.raft.role} ${this.raft.term} ${this.raft.leader}`;
     if (role === this.notifiedRole) return;
     this.notifiedRole = role;
-    if (this.requestedReads.size > 0) {
-      this.waitingReads = [...[...this.requestedReads.values()].flat(), ...this.waitingReads];
-      this.requestedReads.clear();
-      this.schedule();
-    }
+    if (this.reads.retryRequested()) this.schedule();
     if (this.queue.length > 0) this.schedule();
     this.host.changed();
   }
@@ -421,18 +386,6 @@ export class Replica {
       const wasStillQueued = this.queue.length < before;
       pending.done({ error: etcdError(wasStillQueued ? 'deadlineExceeded' : 'timeout') });
     }
-    const failIfOverdue = (read: PendingRead) => {
-      if (read.deadline > now) return false;
-      read.done(etcdError('timeout'));
-      return true;
-    };
-    this.waitingReads = this.waitingReads.filter((read) => !failIfOverdue(read));
-    for (const [context, reads] of this.requestedReads) {
-      const left = reads.filter((read) => !failIfOverdue(read));
-      if (left.length > 0) this.requestedReads.set(context, left);
-      else this.requestedReads.delete(context);
-    }
-    for (const confirmed of this.confirmedReads)
-      confirmed.reads = confirmed.reads.filter((read) => !failIfOverdue(read));
+    this.reads.expire(now);
   }
 }
