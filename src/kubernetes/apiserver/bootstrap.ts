@@ -11,6 +11,7 @@ import { addMissing, type DefaultRole, refersElsewhere } from './auth/reconcile-
 import { defaults } from './config.ts';
 import { flowSchemas, priorityLevels } from './flowcontrol/defaults.ts';
 import { deepCopy, type KubeObject } from './object.ts';
+import { commitObserver } from './registry/commit-trace.ts';
 import { addressAt, ipRange } from './registry/ip-range.ts';
 import type { Registry } from './registry/registry.ts';
 import type { ResourceInfo } from './registry/resource.ts';
@@ -120,7 +121,7 @@ async function createRole(core: Pick<Core, 'env'>, registry: Registry, prepared:
   const managedFields = prepared.metadata.managedFields?.map((entry) => ({ ...entry, time }));
   const object = { ...prepared, metadata: { ...prepared.metadata, managedFields } } as KubeObject;
   registry.fillSystemFields(object, context);
-  await registry.store.create(registry.key(namespace, name), object, registry.observer(context, 'create'));
+  await registry.store.create(registry.key(namespace, name), object, commitObserver(context, 'create'));
 }
 
 /** Creates a default role or binding, or brings it up to date. */

@@ -5,7 +5,8 @@
 import { storagePrefixOf } from '../../api/endpoints/storage-prefix.ts';
 import { resources as builtIns, groupKind, groupResource, groupVersion, type Resource } from '../../api/resources.ts';
 import type { Store } from '../storage/store.ts';
-import { type Checks, Registry } from './registry.ts';
+import type { Checks } from './before-write.ts';
+import { Registry } from './registry.ts';
 import type { ResourceInfo } from './resource.ts';
 import type { Served } from './served.ts';
 import type { Strategy } from './strategy.ts';

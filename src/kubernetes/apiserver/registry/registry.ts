@@ -1,14 +1,13 @@
-// The generic registry: create, get, update and delete, with upstream's order of steps
-// (apiserver/pkg/registry/generic/registry/store.go).
+// The generic registry: create, update and delete, with upstream's order of steps
+// (apiserver/pkg/registry/generic/registry/store.go). Its reads are in reader.ts.
 //
 // Invariants: every write is validated. An update is a compare-and-swap on the revision it was computed from, and is
 // recomputed on conflict. A dry run performs every step except the write.
 
 import { rfc3339 } from '../../../base/env/clock.ts';
 import { randomUuid } from '../../../base/env/random.ts';
-import type { FieldErrorList } from '../../api/field-error.ts';
 import { invalid, path } from '../../api/field-error.ts';
-import { blankObject, writeLists } from '../../api/serializer/decode.ts';
+import { writeLists } from '../../api/serializer/decode.ts';
 import {
   ApiError,
   isAlreadyExists,
@@ -21,25 +20,19 @@ import {
   optimisticLockMessage,
   quote,
 } from '../../api/status.ts';
-import { validateMetaUpdate } from '../../api/validation/common.ts';
 import { encodeForStorage, type KubeObject } from '../object.ts';
 import type { RequestContext } from '../request/context.ts';
-import { ConvertedStore, type ObjectStore } from '../storage/converted-store.ts';
 import { Entry } from '../storage/entry.ts';
-import type { CommitObserver, Store, WriteResult } from '../storage/store.ts';
+import type { Store, WriteResult } from '../storage/store.ts';
+import { BeforeWrite, type Checks } from './before-write.ts';
 import { commitObserver, notePrecondition } from './commit-trace.ts';
 import { type DeletionPlan, planDeletion } from './deletion.ts';
 import { checkPreconditions, type DeleteOptions, uidPrecondition } from './preconditions.ts';
+import { RegistryReader } from './reader.ts';
 import type { ResourceInfo } from './resource.ts';
-import { withoutStoredErrors } from './stored-errors.ts';
 import type { Strategy } from './strategy.ts';
-import { generatedName, keepSystemFields } from './system-fields.ts';
-import { copyField, desiredChanged, equalIgnoringTimestamps, shouldDeleteDuringUpdate } from './update-rules.ts';
-
-/** Schema-driven validation, provided by the api layer. */
-export interface Checks {
-  validate(resource: ResourceInfo, object: KubeObject, old?: KubeObject, endpoint?: 'main' | 'status'): FieldErrorList;
-}
+import { generatedName } from './system-fields.ts';
+import { equalIgnoringTimestamps, shouldDeleteDuringUpdate } from './update-rules.ts';
 
 export interface WriteOptions {
   dryRun: boolean;
@@ -61,87 +54,16 @@ export interface UpdateResult {
   created: boolean;
 }
 
-export class Registry {
-  readonly resource: ResourceInfo;
-  readonly store: Store;
+export class Registry extends RegistryReader {
   readonly strategy: Strategy;
-  readonly #checks: Checks;
-  readonly #objects: ObjectStore;
+  readonly #before: BeforeWrite;
   /** Objects with a generated name, which is regenerated after a collision. */
   readonly #generated = new WeakSet<KubeObject>();
 
   constructor(resource: ResourceInfo, store: Store, strategy: Strategy, checks: Checks) {
-    this.resource = resource;
-    this.store = store;
+    super(resource, store);
     this.strategy = strategy;
-    this.#checks = checks;
-    this.#objects = resource.conversion ? new ConvertedStore(store, resource.conversion) : store;
-  }
-
-  /** Whether stored objects need a conversion webhook to be served in this version. */
-  get converts(): boolean {
-    return this.#objects instanceof ConvertedStore;
-  }
-
-  /** Converts stored entries to this version. Conversion errors propagate. */
-  async view(entries: readonly Entry[]): Promise<readonly Entry[]> {
-    return this.#objects instanceof ConvertedStore ? this.#objects.view(entries) : entries;
-  }
-
-  key(namespace: string, name: string): string {
-    return `${this.prefixOf(namespace)}${name}`;
-  }
-
-  /** Prefix of all keys, or of one namespace's. */
-  prefixOf(namespace: string): string {
-    const { storagePrefix, namespaced } = this.resource;
-    return namespaced && namespace !== '' ? `${storagePrefix}${namespace}/` : storagePrefix;
-  }
-
-  /** Throws NotFound. */
-  async get(namespace: string, name: string, context?: RequestContext): Promise<Entry> {
-    const entry = await this.find(namespace, name, context);
-    if (!entry) throw newNotFound(this.resource.groupResource, name);
-    return entry;
-  }
-
-  /**
-   * A consistent read. A background request (one of the editor's reads or dry runs) reads the cache instead, because a
-   * consistent read sends Raft messages, which can be paused.
-   */
-  find(namespace: string, name: string, context?: RequestContext): Promise<Entry | undefined> {
-    const { storagePrefix } = this.resource;
-    const key = this.key(namespace, name);
-    if (!context?.background) return this.#objects.get(storagePrefix, key);
-    return Promise.resolve(this.store.cache.collection(storagePrefix).entries.get(key));
-  }
-
-  /** The objects of this resource that a background request assumes to exist. */
-  #assumed(namespace: string, { background }: RequestContext): Entry[] {
-    return (background?.assumed ?? [])
-      .filter(({ kind, metadata }) => kind === this.resource.kind && (metadata.namespace ?? '') === namespace)
-      .map((object) => new Entry(this.key(namespace, object.metadata.name), 0, encodeForStorage(object)));
-  }
-
-  /** For admission: reads the cache, which may lag other servers' writes, with a consistent read on a miss. */
-  async lookUp(namespace: string, name: string, context: RequestContext): Promise<Entry | undefined> {
-    if (context.background) {
-      const assumed = this.#assumed(namespace, context).findLast(({ object }) => object.metadata.name === name);
-      return assumed ?? this.find(namespace, name, context);
-    }
-    if (this.converts) return this.find(namespace, name);
-    const recent = await this.store.recent(this.resource.storagePrefix);
-    return recent?.entries.get(this.key(namespace, name)) ?? this.find(namespace, name);
-  }
-
-  /** For admission: the cached objects of a namespace. */
-  async lookUpAll(namespace: string, context: RequestContext): Promise<readonly Entry[]> {
-    const stored = (await this.store.recent(this.resource.storagePrefix))?.list(this.prefixOf(namespace)) ?? [];
-    if (!context.background) return stored;
-    // An assumed object replaces the stored one with the same key.
-    const entries = [...stored, ...this.#assumed(namespace, context)];
-    const byKey = new Map(entries.map((entry) => [entry.key, entry]));
-    return [...byKey.values()];
+    this.#before = new BeforeWrite(resource, strategy, checks);
   }
 
   /** Sets system metadata after mutating admission (rest.FillObjectMetaSystemFields and generateName). */
@@ -167,21 +89,13 @@ export class Registry {
   }
 
   async #create(object: KubeObject, context: RequestContext, options: WriteOptions): Promise<Entry> {
-    const { strategy, resource } = this;
+    const { strategy } = this;
     const { metadata } = object;
     const generated = metadata.generateName !== undefined && metadata.generateName !== '';
-    if (strategy.generation) metadata.generation = 1;
-    if (strategy.hasStatus && !strategy.statusAtCreate) {
-      const status = resource.type && blankObject(resource.type)['status'];
-      if (status) object['status'] = status;
-      else delete object['status'];
-    }
-    strategy.prepareForCreate?.(object, context);
-    writeLists(resource.type, object, true);
+    this.#before.prepareCreate(object, context);
     const rollback = await strategy.beginCreate?.(object, context);
     try {
-      this.#throwIfInvalid(object, withoutStoredErrors(this.#validateNew(object), resource, context));
-      for (const warning of strategy.warnings?.(object, undefined) ?? []) context.warnings.add(warning);
+      this.#before.validateCreate(object, context);
       await options.admit?.(object, undefined);
       strategy.beforeWrite?.(object);
       const key = this.key(metadata.namespace ?? '', metadata.name);
@@ -191,7 +105,7 @@ export class Registry {
         if (existing) throw this.#exists(object, existing, generated);
         return new Entry(key, 0, encodeForStorage(object));
       }
-      const result = await this.#objects.create(key, object, this.observer(context, 'create'));
+      const result = await this.objects.create(key, object, commitObserver(context, 'create'));
       if ('conflict' in result) throw this.#exists(object, result.conflict, generated);
       return result.entry;
     } catch (error) {
@@ -222,7 +136,7 @@ export class Registry {
     const { resource } = this;
     const key = this.key(namespace, name);
     // The first attempt uses the cached object, so its failure may only mean that the cache is stale.
-    let current = options.dryRun ? undefined : this.#objects.known(resource.storagePrefix, key);
+    let current = options.dryRun ? undefined : this.objects.known(resource.storagePrefix, key);
     let isFresh = current === undefined;
     if (isFresh) current = await this.find(namespace, name, context);
     for (let attempt = 0; ; attempt++) {
@@ -232,7 +146,7 @@ export class Registry {
         try {
           return { entry: await this.create(object, context, options), created: true };
         } catch (error) {
-          current = attempt < maxCreateRetries ? await this.#objects.getFromStore(key) : undefined;
+          current = attempt < maxCreateRetries ? await this.objects.getFromStore(key) : undefined;
           isFresh = true;
           if (!current) throw error;
           continue;
@@ -302,78 +216,34 @@ export class Registry {
     options: UpdateOptions,
   ): Promise<Entry | { conflict: Entry | undefined }> {
     const { strategy, resource } = this;
-    keepSystemFields(resource, object, old);
-    let rollback: (() => void) | undefined;
-    if (options.subresource === '') {
-      if (strategy.hasStatus) copyField(object, old, 'status');
-      strategy.prepareForUpdate?.(object, old, context);
-      rollback = await strategy.beginUpdate?.(object, old, context);
-    } else if (options.subresource === 'status') {
-      for (const field in object) if (field !== 'status' && field !== 'metadata') copyField(object, old, field);
-      for (const field in old) if (!(field in object) && field !== 'status') copyField(object, old, field);
-      strategy.prepareStatusUpdate?.(object, old);
-    }
-    const subresourceStrategy = strategy.subresources?.[options.subresource];
-    subresourceStrategy?.prepare(object, old, context);
+    const { subresource } = options;
+    this.#before.prepareUpdate(object, old, subresource, context);
+    const rollback = subresource === '' ? await strategy.beginUpdate?.(object, old, context) : undefined;
     writeLists(resource.type, object, true);
     try {
-      if (
-        strategy.generation === true &&
-        !subresourcesWithoutGeneration.includes(options.subresource) &&
-        desiredChanged(object, old)
-      )
-        object.metadata.generation = (old.metadata.generation ?? 0) + 1;
-      this.#throwIfInvalid(object, [
-        ...this.#validateUpdate(object, old, options.subresource, context),
-        ...(subresourceStrategy?.validate?.(object, old, context.warnings) ?? []),
-      ]);
-      const warn = options.subresource === 'status' ? strategy.statusWarnings : strategy.warnings;
-      for (const warning of warn?.(object, old) ?? []) context.warnings.add(warning);
+      this.#before.setGeneration(object, old, subresource);
+      this.#before.validateUpdate(object, old, subresource, context);
       await options.admit?.(object, old);
       strategy.beforeWrite?.(object);
       object.metadata.resourceVersion = old.metadata.resourceVersion;
       if (equalIgnoringTimestamps(object, current.object) && !current.outdated) return current;
       if (options.dryRun) return new Entry(current.key, current.revision, encodeForStorage(object));
-      const observer = this.observer(context, context.info.verb === 'patch' ? 'patch' : 'update');
+      const observer = commitObserver(context, context.info.verb === 'patch' ? 'patch' : 'update');
       if (shouldDeleteDuringUpdate(object)) {
         // Removing the last finalizer of a terminating object deletes it.
-        const result = await this.#objects.delete(current, observer);
+        const result = await this.objects.delete(current, observer);
         if ('conflict' in result) return result;
         strategy.afterDelete?.(object);
         return new Entry(current.key, result.entry.revision, encodeForStorage(object));
       }
-      const result = await this.#objects.replace(current, object, observer);
+      const result = await this.objects.replace(current, object, observer);
       if ('conflict' in result) rollback?.();
-      else if (options.subresource === '') strategy.afterUpdate?.(object, old);
+      else if (subresource === '') strategy.afterUpdate?.(object, old);
       return 'conflict' in result ? result : result.entry;
     } catch (error) {
       rollback?.();
       throw error;
     }
-  }
-
-  #validateNew(object: KubeObject): FieldErrorList {
-    return [...this.#checks.validate(this.resource, object), ...(this.strategy.validate?.(object) ?? [])];
-  }
-
-  #validateUpdate(object: KubeObject, old: KubeObject, subresource: string, context: RequestContext): FieldErrorList {
-    const { strategy, resource } = this;
-    if (subresource === '') {
-      const errors = [
-        ...this.#checks.validate(resource, object, old),
-        ...(strategy.validateUpdate?.(object, old, context.warnings) ?? []),
-      ];
-      return withoutStoredErrors(errors, resource, context, () => this.#validateNew(old));
-    }
-    if (subresource === 'status') {
-      const errors = this.#checks.validate(resource, object, old, 'status');
-      return [...errors, ...(strategy.validateStatus?.(object, old, context.warnings) ?? [])];
-    }
-    return validateMetaUpdate(object.metadata, old.metadata);
-  }
-
-  #throwIfInvalid(object: KubeObject, errors: FieldErrorList): void {
-    if (errors.length > 0) throw newInvalid(this.resource.groupKind, object.metadata.name, errors);
   }
 
   /**
@@ -389,8 +259,8 @@ export class Registry {
   ): Promise<{ entry: Entry; gone: boolean }> {
     const { resource, strategy } = this;
     const dryRun = (options.dryRun?.length ?? 0) > 0;
-    const observer = this.observer(context, 'delete');
-    let current = dryRun ? undefined : this.#objects.known(resource.storagePrefix, this.key(namespace, name));
+    const observer = commitObserver(context, 'delete');
+    let current = dryRun ? undefined : this.objects.known(resource.storagePrefix, this.key(namespace, name));
     let isFresh = current === undefined;
     if (isFresh) current = await this.get(namespace, name);
     let marked: Entry | undefined;
@@ -425,8 +295,8 @@ export class Registry {
         };
       const result: WriteResult =
         plan.action === 'remove'
-          ? await this.#objects.delete(current, observer)
-          : await this.#objects.replace(current, plan.object, observer);
+          ? await this.objects.delete(current, observer)
+          : await this.objects.replace(current, plan.object, observer);
       if ('conflict' in result) {
         current = result.conflict;
         isFresh = true;
@@ -441,14 +311,8 @@ export class Registry {
       return { entry: result.entry, gone: plan.action === 'remove' };
     }
   }
-
-  observer(context: RequestContext, verb: string): CommitObserver {
-    return commitObserver(context, verb);
-  }
 }
 
 const maxNamesTried = 8;
 const maxCreateRetries = 5;
 const maxConflictRetries = 100;
-/** Subresources that do not increment metadata.generation. */
-const subresourcesWithoutGeneration = ['status', 'binding'];
