@@ -46,7 +46,7 @@ export interface SyncOutcome {
   postponed?: boolean;
 }
 
-/** The lifecycle steps, implemented by Kubelet. */
+/** The lifecycle steps, implemented in pod-syncer.ts. */
 export interface PodSyncer {
   syncPod(request: SyncRequest): Promise<SyncOutcome>;
   syncTerminatingPod(request: SyncRequest): Promise<void>;
