@@ -4,7 +4,7 @@
 
 import type { Mount } from '../../kubernetes/cri/runtime.ts';
 import type { ExecRequest } from '../machine/agent.ts';
-import type { Container } from '../v86/containers/containers.ts';
+import type { Container } from '../v86/containers/container.ts';
 import type { CopyOptions } from './api.ts';
 
 /** `resolve PATH` sets $found to the path on the node. `attach SOURCE TARGET MODE` adds a mount. */

@@ -15,7 +15,7 @@ import { packEntries } from '../image-store/file-tree.ts';
 import type { ImageStore } from '../image-store/image-store.ts';
 import type { OciImage } from '../image-store/oci-image.ts';
 import { type Agent, inBackground } from '../machine/agent.ts';
-import type { Container } from '../v86/containers/containers.ts';
+import type { Container } from '../v86/containers/container.ts';
 import { asProcess } from '../v86/containers/process.ts';
 import { signalNumber } from '../v86/containers/signal-handlers.ts';
 import type { V86Runtime } from '../v86/runtime.ts';

@@ -4,19 +4,20 @@ import type { Process } from '../../kubernetes/cri/runtime.ts';
 import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
 import { imageUser } from '../image-store/image-user.ts';
 import type { ExecRequest } from '../machine/agent.ts';
+import { execRequest } from '../v86/containers/exec.ts';
 import { asProcess } from '../v86/containers/process.ts';
 import { started } from '../v86/runtime.ts';
 import type { DockerdProcesses } from './api.ts';
 import type { Daemon } from './daemon.ts';
 
 export async function exec(
-  { containers, runtime }: Daemon,
+  { containers }: Daemon,
   reference: string,
   { command, tty, stdin, env, user, workdir }: Parameters<DockerdProcesses['exec']>[1],
 ): Promise<Process> {
   const { agent } = containers;
   const container = containers.findRunning(reference);
-  const defaults = runtime.containers.execRequest(container, command, tty);
+  const defaults = execRequest(container, command, tty);
   const request: ExecRequest = {
     ...defaults,
     env: formatEnvironment(environmentOf({ Env: [...defaults.env, ...env] })),

@@ -2,7 +2,7 @@
 
 import type { ContainerInspection, ImageFiles } from '../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../machine/agent.ts';
-import type { Container } from '../v86/containers/containers.ts';
+import type { Container } from '../v86/containers/container.ts';
 import { inspectContainer, readListeners } from '../v86/containers/inspect.ts';
 import { inspectFiles } from '../v86/containers/inspect-files.ts';
 import type { V86Runtime } from '../v86/runtime.ts';

@@ -8,7 +8,7 @@ import type { Duplex } from '../../base/lib/socket.ts';
 import type { Mount, Process } from '../../kubernetes/cri/runtime.ts';
 import type { Agent, ExecRequest } from '../machine/agent.ts';
 import type { Invalidation } from '../machine/file-server/stale-names.ts';
-import type { Container } from '../v86/containers/containers.ts';
+import type { Container } from '../v86/containers/container.ts';
 import { asDuplex, asProcess } from '../v86/containers/process.ts';
 import { acceptStreams } from '../v86/network/connections.ts';
 import type { V86Os } from '../v86/os.ts';

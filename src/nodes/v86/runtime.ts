@@ -21,9 +21,11 @@ import { type Agent, inBackground } from '../machine/agent.ts';
 import { AgentError, type AgentStream, errno } from '../machine/agent-stream.ts';
 import { readIoStats } from '../machine/io-stats.ts';
 import { imageVolumes } from './containers/bundle.ts';
+import { type Container, logsOf } from './containers/container.ts';
 import { V86ContainerClock } from './containers/container-clock.ts';
 import type { HostingNode } from './containers/container-host.ts';
-import { type Container, Containers, logsOf } from './containers/containers.ts';
+import { Containers } from './containers/containers.ts';
+import { execRequest } from './containers/exec.ts';
 import { execHostedProgram, startHostedProgram } from './containers/hosted-containers.ts';
 import { inspectPod, latestAttempts, readListeners } from './containers/inspect.ts';
 import { inspectAccess } from './containers/inspect-access.ts';
@@ -187,7 +189,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   ): Promise<cri.ExecResult> {
     const container = this.containers.findRunning(containerId);
     const tty = false;
-    const request = this.containers.execRequest(container, command, tty);
+    const request = execRequest(container, command, tty);
     try {
       const done = await this.agent.run({ ...request, timeout: timeoutSeconds * 1000, deadline });
       if (done.timedOut)
@@ -206,7 +208,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     const hosted = execHostedProgram(this.node, container, options);
     if (hosted) return hosted;
     const stream = this.agent.exec({
-      ...this.containers.execRequest(container, options.command, options.tty),
+      ...execRequest(container, options.command, options.tty),
       stdin: options.stdin,
       ...(options.tty ? { terminal: { columns: 80, rows: 24 } } : {}),
     });

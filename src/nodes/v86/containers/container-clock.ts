@@ -7,8 +7,8 @@ import { amd64Slowdown, emulationSlowdown } from '../../../kubernetes/api/emulat
 import type { ContainerClock, ContainerTimes } from '../../../kubernetes/cri/container-clock.ts';
 import type { CpuInterval } from '../../../kubernetes/cri/inspection.ts';
 import type { PodBounds } from '../../../kubernetes/cri/runtime.ts';
+import type { Container } from './container.ts';
 import type { HostingNode } from './container-host.ts';
-import type { Container } from './containers.ts';
 import { minBusyShare, StartPhase, type Usage } from './start-phase.ts';
 
 const pollMs = 1000;

@@ -2,41 +2,31 @@
 // A container's agent stream lasts as long as its process: STARTED reports the start and the result reports the exit,
 // so nothing polls.
 
-import type { Env, Json } from '../../../base/env/env.ts';
+import type { Env } from '../../../base/env/env.ts';
 import { randomHex } from '../../../base/env/random.ts';
 import { monotonic } from '../../../base/lib/async/date-steps.ts';
 import { messageOf } from '../../../base/lib/errors.ts';
-import { capabilityMask, containerCapabilities } from '../../../kubernetes/cri/capabilities.ts';
 import type { EventStream } from '../../../kubernetes/cri/event-stream.ts';
-import {
-  type ContainerConfig,
-  type ContainerStatus,
-  type LinuxContainerResources,
-  RuntimeError,
-} from '../../../kubernetes/cri/runtime.ts';
-import type { ImageStore, StoredImage } from '../../image-store/image-store.ts';
+import { type ContainerConfig, type LinuxContainerResources, RuntimeError } from '../../../kubernetes/cri/runtime.ts';
+import type { ImageStore } from '../../image-store/image-store.ts';
 import { imageUser } from '../../image-store/image-user.ts';
 import { type Agent, exitCodeOf } from '../../machine/agent.ts';
 import type { AgentStream } from '../../machine/agent-stream.ts';
 import { setGuestDate } from '../../machine/time/guest-date.ts';
 import { makeBundle, removeBundle } from './bundle.ts';
-import type { V86ContainerClock } from './container-clock.ts';
+import { type Container, idHexDigits, linkToLog, logsOf } from './container.ts';
 import { Amd64Emulation } from './emulation.ts';
 import { mountImages, unmountImages } from './image-mounts.ts';
 import { cgroupFiles, launchKeys } from './launch.ts';
 import type { PackageAccess } from './package-access.ts';
 import type { PodSandboxRecord } from './pod-sandboxes.ts';
-import { defaultSeccomp } from './seccomp.ts';
+import { seccompOf } from './seccomp.ts';
 import { signalNumber, waitForSignalHandler } from './signal-handlers.ts';
-import { type ContainerUser, containerEnvironment, containerSpec } from './spec.ts';
+import { containerSpec, userOf } from './spec.ts';
 
 const SIGKILL = 9;
 const killedExitCode = 128 + SIGKILL;
 const startErrorExitCode = 128;
-const idHexDigits = 64;
-const maxSeccompProfileBytes = 2 ** 20;
-/** What remains of a 255-byte file name after "-ID.log". */
-const maxLogPrefixLength = 255 - idHexDigits - '-.log'.length;
 const noGracePeriod = 0;
 const leadingTimestamp = /^\d{4}-\d\d-\d\dT\S+ /;
 const leadingTag = /^\[\S+\]\s*/;
@@ -45,52 +35,6 @@ interface Exit {
   exitCode: number;
   signal?: number;
   outOfMemory?: boolean;
-}
-
-export interface Container {
-  status: ContainerStatus;
-  config: ContainerConfig;
-  podSandbox: PodSandboxRecord;
-  image: StoredImage;
-  user: ContainerUser;
-  bundle: string;
-  cgroup: string;
-  log: string;
-  /** The agent's launch keys, consumed at start. Empty if crun must start the container. */
-  launch: string[];
-  /** While it runs. */
-  stream?: AgentStream;
-  /** Resolves when the process is gone. */
-  ended?: Promise<void>;
-  /** Once it has started. */
-  clock?: V86ContainerClock;
-  killed: boolean;
-  /** Replaces the stop signal for a hosted program. */
-  terminate?: () => void;
-  /** The code with which a hosted program exited; its placeholder process is killed. */
-  programExitCode?: number;
-}
-
-/**
- * The user that a container runs as. `own` is the image's user, whose GID applies only to that UID. As in containerd,
- * the primary GID is also a supplemental group, so a process cannot evade a file mode that denies that group.
- */
-export function userOf({ securityContext }: ContainerConfig, own: { uid: number; gid: number }): ContainerUser {
-  const { runAsUser, runAsGroup, supplementalGroups } = securityContext;
-  const isImageUser = runAsUser === undefined || runAsUser === own.uid;
-  const gid = runAsGroup ?? (isImageUser ? own.gid : 0);
-  return { uid: runAsUser ?? own.uid, gid, groups: [...new Set([gid, ...supplementalGroups])] };
-}
-
-/** The directory of a pod's logs, which all its sandboxes share. */
-export const logsOf = ({ config: { metadata } }: PodSandboxRecord): string =>
-  `/var/log/pods/${metadata.namespace}_${metadata.name}_${metadata.uid}`;
-
-/** The symlink to a container's log, for log collectors. */
-function linkToLog({ podSandbox, status }: Container): string {
-  const { name, namespace } = podSandbox.config.metadata;
-  const prefix = `${name}_${namespace}_${status.metadata.name}`.slice(0, maxLogPrefixLength);
-  return `/var/log/containers/${prefix}-${status.id}.log`;
 }
 
 export class Containers {
@@ -154,30 +98,6 @@ export class Containers {
     return typeof processesOf === 'object' ? this.findRunning(processesOf.containerId).status.pid : undefined;
   }
 
-  /** The container's seccomp profile. Rejects if a Localhost profile is missing or invalid. */
-  private async seccompOf({ securityContext: security }: ContainerConfig): Promise<Json | undefined> {
-    const { seccomp, privileged } = security;
-    if (!seccomp || privileged) return undefined;
-    if (seccomp.type === 'RuntimeDefault')
-      return defaultSeccomp(
-        containerCapabilities(security.addCapabilities, security.dropCapabilities, privileged).map(
-          (name) => `CAP_${name}`,
-        ),
-      );
-    const [profile] = await this.agent.read([seccomp.path], maxSeccompProfileBytes);
-    const refuse = (why: string) =>
-      new RuntimeError(
-        'Internal',
-        `failed to create containerd container: failed to generate seccomp spec opts: cannot load seccomp profile "${seccomp.path}": ${why}`,
-      );
-    if (!profile) throw refuse(`open ${seccomp.path}: no such file or directory`);
-    try {
-      return JSON.parse(new TextDecoder().decode(profile)) as Json;
-    } catch (error) {
-      throw refuse(`decoding seccomp profile failed: ${messageOf(error)}`);
-    }
-  }
-
   private checkNameIsFree(podSandbox: PodSandboxRecord, { name, attempt }: ContainerConfig['metadata']): void {
     const holder = this.of(podSandbox).find(
       ({ config }) => config.metadata.name === name && config.metadata.attempt === attempt,
@@ -212,7 +132,7 @@ export class Containers {
     const bundle = `/run/containers/${id}`;
     const cgroup = `${podSandbox.config.cgroupParent}/${id}`;
     const logs = `${logsOf(podSandbox)}/${config.metadata.name}`;
-    const seccomp = await this.seccompOf(config);
+    const seccomp = await seccompOf(this.agent, config);
     const pausePid = this.pidOfTarget(config) ?? podSandbox.pausePid;
     const container: Container = {
       status: {
@@ -399,27 +319,6 @@ export class Containers {
       containerId: status.id,
       podUid: container.podSandbox.config.metadata.uid,
     });
-  }
-
-  /** An exec request with the container's namespaces, user, environment and capabilities. */
-  execRequest(container: Container, command: string[], tty: boolean) {
-    const { config, image, status, user, cgroup } = container;
-    const security = config.securityContext;
-    const env = containerEnvironment({ ...config, tty }, image.config, container.podSandbox.hostname);
-    return {
-      command,
-      env,
-      cwd: config.workingDir || image.config.WorkingDir || '/',
-      uid: user.uid,
-      gid: user.gid,
-      groups: user.groups,
-      pid: status.pid,
-      cgroup,
-      noNewPrivileges: security.noNewPrivs,
-      capabilities: capabilityMask(
-        containerCapabilities(security.addCapabilities, security.dropCapabilities, security.privileged),
-      ),
-    };
   }
 
   async update(container: Container, resources: LinuxContainerResources): Promise<void> {

@@ -6,7 +6,7 @@ import { amd64Only, emulatorImage, emulatorUnavailable } from '../../../kubernet
 import { RuntimeError } from '../../../kubernetes/cri/runtime.ts';
 import type { ImageStore, StoredImage } from '../../image-store/image-store.ts';
 import type { Agent } from '../../machine/agent.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 import { findExecutable } from './inspect.ts';
 
 /** The ELF header of a 64-bit executable or shared object for x86-64, with any OS ABI. */

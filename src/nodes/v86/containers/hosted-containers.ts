@@ -9,8 +9,8 @@ import type { ExecOptions, Process } from '../../../kubernetes/cri/runtime.ts';
 import { resolveMount } from '../../hollow/files.ts';
 import { inBackground } from '../../machine/agent.ts';
 import { runWithInput } from '../network/nftables.ts';
+import type { Container } from './container.ts';
 import { type HostedProcess, type HostingNode, runProgram, runsProgram, sharedHostPart } from './container-host.ts';
-import type { Container } from './containers.ts';
 import { namesHostedProgram, placeholder } from './hosted-images.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 

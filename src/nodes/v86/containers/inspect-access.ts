@@ -4,7 +4,7 @@
 import { cleanPath } from '../../../base/files/path.ts';
 import type { FileMode, PathAccess, ProcessUser } from '../../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../../machine/agent.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 import { nodePathOf } from './hosted-containers.ts';
 
 const decoder = new TextDecoder();

@@ -3,7 +3,7 @@
 
 import { type ImageFiles, notableLines, systemDirectories } from '../../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../../machine/agent.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 
 const maxEntries = 2000;
 const maxSources = 40;

@@ -3,7 +3,7 @@
 
 import type { ContainerStorage } from '../../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../../machine/agent.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 
 const maxFiles = 300;
 const timeoutMs = 5000;

@@ -4,7 +4,7 @@
 import type { ContainerInspection, Executable, PodInspection } from '../../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { listenersOf, resolverIn } from '../../machine/network-inspection.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 import { nodePathOf } from './hosted-containers.ts';
 import { findBufferedPython } from './python-output.ts';
 import { signalNumber, wouldIgnoreSignal } from './signal-handlers.ts';

@@ -3,7 +3,7 @@
 import type { Mount } from '../../../kubernetes/cri/runtime.ts';
 import type { Agent } from '../../machine/agent.ts';
 import { imageVolumes } from './bundle.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 import { nodePathOf } from './hosted-containers.ts';
 import { containerCommand, containerEnvironment } from './spec.ts';
 

@@ -2,7 +2,7 @@
 
 import type { BufferedPython } from '../../../kubernetes/cri/inspection.ts';
 import type { Agent } from '../../machine/agent.ts';
-import type { Container } from './containers.ts';
+import type { Container } from './container.ts';
 
 const decoder = new TextDecoder();
 const maxProcesses = 16;

@@ -3,7 +3,12 @@
 // Invariant: granting a capability allows the system calls that it governs.
 
 import type { Json } from '../../../base/env/env.ts';
+import { messageOf } from '../../../base/lib/errors.ts';
+import { containerCapabilities } from '../../../kubernetes/cri/capabilities.ts';
+import { type ContainerConfig, RuntimeError } from '../../../kubernetes/cri/runtime.ts';
+import type { Agent } from '../../machine/agent.ts';
 
+const maxSeccompProfileBytes = 2 ** 20;
 const refused = 'SCMP_ACT_ERRNO';
 const EPERM = 1;
 const ENOSYS = 38;
@@ -98,4 +103,31 @@ export function denyRules(profile: Json, capabilities: readonly string[]): strin
   const rules = deniedCalls(capabilities).map(([, number]) => `${number} ${EPERM} 0`);
   if (capabilities.includes('CAP_SYS_ADMIN')) return rules;
   return [`${clone} ${EPERM} ${namespaces.reduce((all, flag) => all | flag)}`, `${clone3} ${ENOSYS} 0`, ...rules];
+}
+
+/** The container's seccomp profile. Rejects if a Localhost profile is missing or invalid. */
+export async function seccompOf(
+  agent: Agent,
+  { securityContext: security }: ContainerConfig,
+): Promise<Json | undefined> {
+  const { seccomp, privileged } = security;
+  if (!seccomp || privileged) return undefined;
+  if (seccomp.type === 'RuntimeDefault')
+    return defaultSeccomp(
+      containerCapabilities(security.addCapabilities, security.dropCapabilities, privileged).map(
+        (name) => `CAP_${name}`,
+      ),
+    );
+  const [profile] = await agent.read([seccomp.path], maxSeccompProfileBytes);
+  const refuse = (why: string) =>
+    new RuntimeError(
+      'Internal',
+      `failed to create containerd container: failed to generate seccomp spec opts: cannot load seccomp profile "${seccomp.path}": ${why}`,
+    );
+  if (!profile) throw refuse(`open ${seccomp.path}: no such file or directory`);
+  try {
+    return JSON.parse(new TextDecoder().decode(profile)) as Json;
+  } catch (error) {
+    throw refuse(`decoding seccomp profile failed: ${messageOf(error)}`);
+  }
 }

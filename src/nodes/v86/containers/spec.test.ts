@@ -2,10 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { capabilityMask, containerCapabilities } from '../../../kubernetes/cri/capabilities.ts';
 import { plainContainer } from '../../../kubernetes/cri/plain-config.ts';
 import { hostPortRules } from '../network/host-ports.ts';
-import { userOf } from './containers.ts';
 import { defaultSeccomp } from './seccomp.ts';
 import { signalNumber } from './signal-handlers.ts';
-import { containerCommand, containerEnvironment, containerSpec } from './spec.ts';
+import { containerCommand, containerEnvironment, containerSpec, userOf } from './spec.ts';
 
 const image = {
   Entrypoint: ['/entry'],

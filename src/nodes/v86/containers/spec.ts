@@ -29,6 +29,17 @@ export interface ContainerUser {
   groups: number[];
 }
 
+/**
+ * The user that a container runs as. `own` is the image's user, whose GID applies only to that UID. As in containerd,
+ * the primary GID is also a supplemental group, so a process cannot evade a file mode that denies that group.
+ */
+export function userOf({ securityContext }: ContainerConfig, own: { uid: number; gid: number }): ContainerUser {
+  const { runAsUser, runAsGroup, supplementalGroups } = securityContext;
+  const isImageUser = runAsUser === undefined || runAsUser === own.uid;
+  const gid = runAsGroup ?? (isImageUser ? own.gid : 0);
+  return { uid: runAsUser ?? own.uid, gid, groups: [...new Set([gid, ...supplementalGroups])] };
+}
+
 export interface SpecMount {
   destination: string;
   type: string;
