@@ -4,9 +4,8 @@ import type { Process } from '../../kubernetes/cri/runtime.ts';
 import { environmentOf, formatEnvironment } from '../image-builder/metadata.ts';
 import { imageUser } from '../image-store/image-user.ts';
 import type { ExecRequest } from '../machine/agent.ts';
-import { execRequest } from '../v86/containers/exec.ts';
+import { execRequest, started } from '../v86/containers/exec.ts';
 import { asProcess } from '../v86/containers/process.ts';
-import { started } from '../v86/runtime.ts';
 import type { DockerdProcesses } from './api.ts';
 import type { Daemon } from './daemon.ts';
 

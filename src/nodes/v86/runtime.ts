@@ -18,27 +18,27 @@ import { baseImageLabel } from '../../kubernetes/cri/official-images.ts';
 import * as cri from '../../kubernetes/cri/runtime.ts';
 import { describeImage, type ImageStore } from '../image-store/image-store.ts';
 import { type Agent, inBackground } from '../machine/agent.ts';
-import { AgentError, type AgentStream, errno } from '../machine/agent-stream.ts';
 import { readIoStats } from '../machine/io-stats.ts';
 import { imageVolumes } from './containers/bundle.ts';
-import { type Container, logsOf } from './containers/container.ts';
+import { logsOf } from './containers/container.ts';
 import { V86ContainerClock } from './containers/container-clock.ts';
 import type { HostingNode } from './containers/container-host.ts';
 import { Containers } from './containers/containers.ts';
-import { execRequest } from './containers/exec.ts';
+import { execError, execRequest, started } from './containers/exec.ts';
 import { execHostedProgram, startHostedProgram } from './containers/hosted-containers.ts';
 import { inspectPod, latestAttempts, readListeners } from './containers/inspect.ts';
 import { inspectAccess } from './containers/inspect-access.ts';
 import { inspectFiles } from './containers/inspect-files.ts';
 import { inspectStorage } from './containers/inspect-storage.ts';
+import { LogReader } from './containers/log-reader.ts';
 import type { PackageAccess } from './containers/package-access.ts';
 import type { PodSandboxes } from './containers/pod-sandboxes.ts';
 import { containerPortabilityWarnings } from './containers/portability.ts';
-import { asAttachment, asConnection, asProcess, dialError, logLines } from './containers/process.ts';
+import { asAttachment, asConnection, asProcess, dialError } from './containers/process.ts';
+import { readStats } from './containers/stats.ts';
 import { connectionAttempts, nodeConnectionAttempts } from './network/connection-attempts.ts';
 
 const { RuntimeError } = cri;
-const decoder = new TextDecoder();
 
 /** The capacity in bytes for unpacked images, which are held in the page's memory. */
 const imageCapacity = 2 * 2 ** 30;
@@ -51,6 +51,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
   private readonly podSandboxes: PodSandboxes;
   readonly containers: Containers;
   private readonly stream = new EventStream();
+  private readonly logReader: LogReader;
   private readonly crunVersion: string;
   private readonly node: HostingNode;
 
@@ -68,6 +69,7 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     this.images = images;
     this.podSandboxes = podSandboxes;
     this.containers = new Containers(env, agent, images, this.stream, agentSeccomp, packages);
+    this.logReader = new LogReader(agent, this.containers, this.stream);
     this.crunVersion = crunVersion;
     this.node = node;
   }
@@ -289,37 +291,8 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     return nodeConnectionAttempts(this.agent);
   }
 
-  async *logs(containerId: string, options: cri.LogOptions): AsyncGenerator<cri.LogLine> {
-    const container = this.containers.find(containerId);
-    if (options.signal?.aborted) return;
-    const items = ['log', 'path', container.log, 'id', containerId];
-    if (options.follow && container.status.state !== 'exited') {
-      // The agent cannot follow the log until the container has started.
-      while (container.status.state === 'created' && !options.signal?.aborted)
-        await this.changed(containerId, options.signal);
-      items.push('follow', '1');
-    }
-    if (options.tailLines !== undefined) items.push('tail', String(options.tailLines));
-    const log = this.agent.open(items, inBackground);
-    const abort = () => log.close();
-    options.signal?.addEventListener('abort', abort, { once: true });
-    const since = options.sinceTime === undefined ? '' : new Date(options.sinceTime).toISOString();
-    try {
-      for await (const line of logLines(log.stdout)) if (since === '' || line.timestamp >= since) yield line;
-    } finally {
-      options.signal?.removeEventListener('abort', abort);
-      log.close();
-    }
-  }
-
-  /** Resolves at the container's next event, or when the signal aborts. */
-  private async changed(containerId: string, signal: AbortSignal | undefined): Promise<void> {
-    const controller = new AbortController();
-    const abort = () => controller.abort();
-    signal?.addEventListener('abort', abort, { once: true });
-    for await (const event of this.stream.subscribe(controller.signal)) if (event.containerId === containerId) break;
-    signal?.removeEventListener('abort', abort);
-    controller.abort();
+  logs(containerId: string, options: cri.LogOptions): AsyncGenerator<cri.LogLine> {
+    return this.logReader.read(containerId, options);
   }
 
   events(signal: AbortSignal): AsyncIterable<cri.ContainerEvent> {
@@ -365,66 +338,8 @@ export class V86Runtime implements cri.ContainerRuntime, PodInspector {
     return readIoStats(this.agent, '', running);
   }
 
-  async stats(): Promise<cri.ContainerStats[]> {
+  stats(): Promise<cri.ContainerStats[]> {
     const running = this.containers.list().filter((container) => container.stream);
-    const names = ['cpu.stat', 'memory.current', 'memory.stat', 'pids.current', 'cpu.pressure'];
-    const paths = running.flatMap(({ cgroup }) => names.map((name) => `/sys/fs/cgroup${cgroup}/${name}`));
-    const files = await this.agent.read(paths);
-    const textByPath = new Map(paths.map((path, i) => [path, decoder.decode(files[i])]));
-    const read = ({ cgroup }: Container, name: string) => textByPath.get(`/sys/fs/cgroup${cgroup}/${name}`) ?? '';
-    for (const container of running) {
-      container.clock?.record(read(container, 'cpu.stat'), read(container, 'cpu.pressure'));
-    }
-    return running.map((container) => containerStats(container, (name) => read(container, name)));
+    return readStats(this.agent, running);
   }
-}
-
-function containerStats(container: Container, readCgroupFile: (name: string) => string): cri.ContainerStats {
-  const counter = (file: string, pattern = /(\d+)/) => Number(pattern.exec(readCgroupFile(file))?.[1] ?? 0);
-  const cpuMs = counter('cpu.stat', /usage_usec (\d+)/) / 1000;
-  const meteredMs = container.clock?.meter(cpuMs) ?? cpuMs;
-  const logDirectory = container.log.replace(/\/[^/]*$/, '');
-  return {
-    containerId: container.status.id,
-    podUid: container.podSandbox.config.metadata.uid,
-    cpuUsageNanos: Math.round(meteredMs * 1e6),
-    memoryWorkingSetBytes: Math.max(0, counter('memory.current') - counter('memory.stat', /inactive_file (\d+)/)),
-    memory: {
-      usageBytes: counter('memory.current'),
-      rssBytes: counter('memory.stat', /^anon (\d+)/m),
-      cacheBytes: counter('memory.stat', /^file (\d+)/m),
-    },
-    throttling: {
-      periods: counter('cpu.stat', /nr_periods (\d+)/),
-      throttledPeriods: counter('cpu.stat', /nr_throttled (\d+)/),
-      throttledNanos: counter('cpu.stat', /throttled_usec (\d+)/) * 1000,
-    },
-    cgroup: container.cgroup,
-    processCount: counter('pids.current'),
-    directories: [`${container.bundle}/upper`, logDirectory],
-  };
-}
-
-/** Waits for a process to start; rejects with containerd's wording. */
-export async function started(stream: AgentStream, command: string[]): Promise<void> {
-  try {
-    await stream.started;
-  } catch (error) {
-    throw execError(error, command);
-  }
-}
-
-function execFailureReason(error: AgentError, program: string): string {
-  if (error.errno !== errno.ENOENT) return error.message.replace(/^[^:]*: /, '').toLowerCase();
-  return program.includes('/') ? `stat ${program}: no such file or directory` : 'executable file not found in $PATH';
-}
-
-function execError(error: unknown, command: string[]): Error {
-  if (!(error instanceof AgentError)) return error instanceof Error ? error : new Error(String(error));
-  const program = command[0] ?? '';
-  const why = execFailureReason(error, program);
-  return new RuntimeError(
-    'Internal',
-    `failed to exec in container: failed to start exec: OCI runtime exec failed: exec failed: unable to start container process: exec: "${program}": ${why}: unknown`,
-  );
 }

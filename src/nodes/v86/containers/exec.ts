@@ -1,6 +1,8 @@
 // Runs a further process in a container: the agent's request, and containerd's errors if the process cannot start.
 
 import { capabilityMask, containerCapabilities } from '../../../kubernetes/cri/capabilities.ts';
+import { RuntimeError } from '../../../kubernetes/cri/runtime.ts';
+import { AgentError, type AgentStream, errno } from '../../machine/agent-stream.ts';
 import type { Container } from './container.ts';
 import { containerEnvironment } from './spec.ts';
 
@@ -23,4 +25,28 @@ export function execRequest(container: Container, command: string[], tty: boolea
       containerCapabilities(security.addCapabilities, security.dropCapabilities, security.privileged),
     ),
   };
+}
+
+/** Waits for a process to start; rejects with containerd's wording. */
+export async function started(stream: AgentStream, command: string[]): Promise<void> {
+  try {
+    await stream.started;
+  } catch (error) {
+    throw execError(error, command);
+  }
+}
+
+function execFailureReason(error: AgentError, program: string): string {
+  if (error.errno !== errno.ENOENT) return error.message.replace(/^[^:]*: /, '').toLowerCase();
+  return program.includes('/') ? `stat ${program}: no such file or directory` : 'executable file not found in $PATH';
+}
+
+export function execError(error: unknown, command: string[]): Error {
+  if (!(error instanceof AgentError)) return error instanceof Error ? error : new Error(String(error));
+  const program = command[0] ?? '';
+  const why = execFailureReason(error, program);
+  return new RuntimeError(
+    'Internal',
+    `failed to exec in container: failed to start exec: OCI runtime exec failed: exec failed: unable to start container process: exec: "${program}": ${why}: unknown`,
+  );
 }
