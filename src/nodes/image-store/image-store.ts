@@ -1,24 +1,15 @@
 // The images of a v86 node, from the sources that image-locator.ts finds.
-// A pull fetches the manifest, config and layers by digest. The host unpacks layers into in-memory files shared over
-// 9p; the guest unpacks only those that 9p cannot represent.
+// A pull fetches the manifest, config and layers by digest, and layer-store.ts unpacks the layers.
 // Invariants: an image is present once all its layers are unpacked; a name refers to the image last pulled under it; a
 // failed pull leaves no layers behind.
 
-import { streamOf } from '../../base/lib/encoding/bytes.ts';
 import { messageOf } from '../../base/lib/errors.ts';
 import { pullProgress } from '../../kubernetes/api/pull-progress.ts';
 import { formatImageReference, imageRepository, parseImageReference } from '../../kubernetes/cri/image-reference.ts';
 import { type Credentials, type Image, type PullOptions, RuntimeError } from '../../kubernetes/cri/runtime.ts';
 import type { Agent } from '../machine/agent.ts';
 import type { SharedFiles } from '../machine/shared-files.ts';
-import type {
-  BundledRegistry,
-  Descriptor,
-  ImageConfig,
-  ImageDocument,
-  ImageSource,
-  OnBytes,
-} from './bundled-registry.ts';
+import type { BundledRegistry, Descriptor, ImageConfig, ImageDocument, ImageSource } from './bundled-registry.ts';
 import {
   chooseBundledImage,
   chooseImage,
@@ -29,9 +20,9 @@ import {
   repositoryOf,
   tagsOf,
 } from './catalogue.ts';
-import { maxImageSize, unpackBytes, withEndBlocks } from './decompress.ts';
 import { createdAt, ImageLocator, type ImageSources, type Located } from './image-locator.ts';
 import { defaultUser } from './image-user.ts';
+import { diffIdOf, LayerStore, type Unpack } from './layer-store.ts';
 import { maxLayers } from './oci-image.ts';
 import { PullError } from './pull-error.ts';
 
@@ -56,27 +47,10 @@ export interface StoredImage {
   layers: string[];
 }
 
-/** Layers in the guest's own memory: those of the snapshot, and those it unpacked itself. */
-const guestRoot = '/var/lib/images';
-
-/** Resolves with the layer's directory on the node. */
-type Unpack = (diffId: string, layer: Descriptor, onBytes: OnBytes) => Promise<string>;
-
-/** The hexadecimal part of a layer's diff ID, which names its directory. */
-function diffIdOf({ rootfs }: ImageDocument, index: number, layer: Descriptor): string {
-  const digest = rootfs.diff_ids[index] ?? layer.digest;
-  return digest.slice('sha256:'.length);
-}
-
 export class ImageStore {
   readonly locator: ImageLocator;
-  private readonly agent: Agent;
   private readonly registry: BundledRegistry;
-  private readonly files: Pick<SharedFiles, 'unpack'>;
-  /** Directory on the node by diff id, from the moment it is being unpacked. */
-  private readonly unpacked = new Map<string, Promise<string>>();
-  /** Bytes of the layers that were unpacked here, by directory; those of the snapshot are not counted. */
-  private readonly sizes = new Map<string, number>();
+  private readonly layers: LayerStore;
   private readonly stored = new Map<string, StoredImage>();
   /** Layers that must stay even if no image has them: those of pulls in progress, and pinned ones. */
   private readonly leases = new Set<string[]>();
@@ -97,8 +71,7 @@ export class ImageStore {
     sources: ImageSources = {},
   ) {
     this.locator = new ImageLocator(registry, sources);
-    this.agent = agent;
-    this.files = files;
+    this.layers = new LayerStore(agent, files);
     this.registry = registry;
     this.preloaded = preloaded;
   }
@@ -114,7 +87,7 @@ export class ImageStore {
     this.leases.add(layers);
     try {
       const { choice, source, inLocalRegistry } = await this.locator.locate(wanted, options);
-      const image = await this.store(choice, wanted, source, this.unpacker(source, layers), options.progress);
+      const image = await this.store(choice, wanted, source, this.layers.unpacker(source, layers), options.progress);
       const reference = `${wanted.repository}@${choice.descriptor.digest}`;
       if (inLocalRegistry) {
         image.repoDigests = new Map(image.repoDigests).set(name, reference).set(reference, reference);
@@ -135,18 +108,6 @@ export class ImageStore {
     }
   }
 
-  /** Adds each unpacked layer to `lease`. */
-  private unpacker(source: ImageSource, lease: string[]): Unpack {
-    return async (diffId, layer, onBytes) => {
-      // The diff ID becomes the name of a directory.
-      if (!/^\w+$/.test(diffId)) throw new Error(`invalid diffID "${diffId}"`);
-      const maxBytes = lease.reduce((left, each) => left - (this.sizes.get(each) ?? 0), maxImageSize);
-      const directory = await this.unpack(diffId, () => source.blob(layer.digest, onBytes), maxBytes);
-      if (!lease.includes(directory)) lease.push(directory);
-      return directory;
-    };
-  }
-
   /** Unpacks an image that `get(id)` finds but `list` omits. Resolves with the function that releases it. */
   async lease(id: string, descriptors: Descriptor[], document: ImageDocument, source: ImageSource) {
     const { architecture, config = {} } = document;
@@ -159,7 +120,7 @@ export class ImageStore {
     };
     this.leases.add(lease);
 
-    const unpack = this.unpacker(source, lease);
+    const unpack = this.layers.unpacker(source, lease);
     const layers: string[] = [];
     try {
       for (const [i, layer] of descriptors.entries()) {
@@ -254,20 +215,15 @@ export class ImageStore {
     await this.removeUnused(image.layers);
   }
 
-  private async removeUnused(layers: readonly string[]): Promise<void> {
+  private removeUnused(layers: readonly string[]): Promise<void> {
     const imageLayers = [...this.stored.values()].flatMap((image) => image.layers);
     const used = new Set(imageLayers.concat(...this.leases));
-    for (const directory of layers) {
-      if (used.has(directory)) continue;
-      this.unpacked.delete(directory.slice(directory.lastIndexOf('/') + 1));
-      this.sizes.delete(directory);
-      await this.agent.batch(['remove', directory]);
-    }
+    return this.layers.removeUnused(layers, used);
   }
 
   /** The total size of unpacked layers. */
   usedBytes(): number {
-    return [...this.sizes.values()].reduce((sum, size) => sum + size, 0);
+    return this.layers.usedBytes();
   }
 
   private resolve(text: string): ImageRequest & { name: string } {
@@ -354,33 +310,6 @@ export class ImageStore {
     return image;
   }
 
-  private unpack(diffId: string, fetch: () => Promise<Uint8Array<ArrayBuffer>>, maxBytes: number): Promise<string> {
-    let directory = this.unpacked.get(diffId);
-    if (!directory) {
-      directory = fetch().then((bytes) => this.unpackLayer(diffId, bytes, maxBytes));
-      this.unpacked.set(diffId, directory);
-      directory.catch(() => this.unpacked.delete(diffId)); // a later pull tries again
-    }
-    return directory;
-  }
-
-  private async unpackLayer(diffId: string, bytes: Uint8Array<ArrayBuffer>, maxBytes: number): Promise<string> {
-    const archive = withEndBlocks(await unpackBytes(bytes, maxBytes));
-    const { length } = archive;
-    const directory = (await this.files.unpack(diffId, archive)) ?? (await this.unpackInGuest(diffId, bytes));
-    this.sizes.set(directory, length);
-    return directory;
-  }
-
-  private async unpackInGuest(diffId: string, layer: Uint8Array<ArrayBuffer>): Promise<string> {
-    const directory = `${guestRoot}/${diffId}`;
-    const partial = `${directory}.partial`;
-    await this.agent.batch(['remove', partial]);
-    await this.agent.untar(partial, streamOf(withEndBlocks(await unpackBytes(layer))));
-    await this.agent.batch(['rename', partial, directory]);
-    return directory;
-  }
-
   private loadPreloaded(): Promise<void> {
     this.ready ??= this.registerPreloaded().catch(() => {
       this.ready = undefined; // offline: the next call tries again, and pulls report the cause
@@ -396,11 +325,9 @@ export class ImageStore {
       const repository = repositoryOf(descriptor);
       const [tag = 'latest'] = tagsOf(descriptor);
       const wanted = { name: `${repository}:${tag}`, repository, tag, digest: '' };
-      const image = await this.store({ descriptor }, wanted, this.registry, async (diffId) => {
-        const directory = `${guestRoot}/${diffId}`;
-        this.unpacked.set(diffId, Promise.resolve(directory));
-        return directory;
-      });
+      const image = await this.store({ descriptor }, wanted, this.registry, async (diffId) =>
+        this.layers.addPreloaded(diffId),
+      );
       if (findCourseImage(entries, wanted)) image.tags.delete(wanted.name);
       this.preloadedIds.set(descriptor.digest, image.id);
     }
