@@ -2,8 +2,8 @@
 
 import { attempt } from '../../../base/lib/errors.ts';
 import { compile, environmentOf } from '../../../kubernetes/api/cel/index.ts';
+import { fromJson } from '../../../kubernetes/api/cel/json.ts';
 import { dynType } from '../../../kubernetes/api/cel/types.ts';
-import { fromJson } from '../../../kubernetes/api/cel/values.ts';
 import type { LogEntry } from '../../routing/access-log.ts';
 import { isTcp } from '../api/records.ts';
 

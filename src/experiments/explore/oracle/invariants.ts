@@ -3,8 +3,8 @@
 
 import { withErrorContext } from '../../../base/lib/errors.ts';
 import { type Compiled, compile, environmentOf } from '../../../kubernetes/api/cel/index.ts';
+import { fromJson } from '../../../kubernetes/api/cel/json.ts';
 import { boolType, dynType, formatType, listOf, stringType } from '../../../kubernetes/api/cel/types.ts';
-import { fromJson } from '../../../kubernetes/api/cel/values.ts';
 import type { DiscoveredResource, KubernetesObject } from '../../../kubernetes/client/index.ts';
 import type { FaultKind } from '../faults.ts';
 

@@ -2,7 +2,7 @@
 // all pods at once shows that they cannot start again.
 
 import { perCallLimit } from '../../../kubernetes/api/cel/index.ts';
-import { fromJson } from '../../../kubernetes/api/cel/values.ts';
+import { fromJson } from '../../../kubernetes/api/cel/json.ts';
 import type { ValidatingWebhook } from '../../../kubernetes/api/generated/types.ts';
 import { prepare } from '../../../kubernetes/apiserver/admission/expressions.ts';
 import type { KubeObject } from '../../../tools/kubectl/object.ts';

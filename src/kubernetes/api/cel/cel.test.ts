@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { compile, environmentOf } from './index.ts';
+import { fromJson, toJson } from './json.ts';
+import { formatDuration, formatTimestamp } from './time-text.ts';
 import { boolType, dynType, intType, listOf, mapOf, objectType, stringType } from './types.ts';
-import { Duration, formatDuration, formatTimestamp, fromJson, Timestamp, toJson, type Value } from './values.ts';
+import { Duration, Timestamp, type Value } from './values.ts';
 
 const self = objectType('self', [
   ['replicas', intType],

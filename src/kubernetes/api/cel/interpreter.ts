@@ -6,6 +6,7 @@
 
 import { childrenOf, type Expr, type Fold, qualifiedName } from './ast.ts';
 import { typeNames } from './checker.ts';
+import { equalValues } from './compare.ts';
 import { callCost, listCost, mapCost, structCost } from './cost.ts';
 import type { Environment, Overload } from './environment.ts';
 import { isRuntimeType } from './runtime-types.ts';
@@ -13,7 +14,6 @@ import {
   CelError,
   CostExceeded,
   EntryMap,
-  equalValues,
   MapValue,
   noneOptional,
   noSuchOverload,

@@ -6,6 +6,8 @@
 import { bytesOfBase64 } from '../../../base/lib/encoding/base64.ts';
 import { attempt } from '../../../base/lib/errors.ts';
 import type { JSONSchemaProps } from '../generated/types.ts';
+import { fromJson, JsonMap } from './json.ts';
+import { parseSchemaDuration, parseTimestamp } from './time-text.ts';
 import {
   boolType,
   bytesType,
@@ -20,7 +22,7 @@ import {
   type Type,
   timestampType,
 } from './types.ts';
-import { AssociativeList, fromJson, JsonMap, parseSchemaDuration, parseTimestamp, type Value } from './values.ts';
+import { AssociativeList, type Value } from './values.ts';
 
 /** The request body limit, which bounds the size of every value. */
 const maxRequestSize: number = 3 * 1024 * 1024;

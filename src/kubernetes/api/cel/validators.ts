@@ -4,8 +4,9 @@ import { childrenOf, type Expr } from './ast.ts';
 import { FormatArgumentError, replaceClauses } from './functions/format.ts';
 import type { Issue } from './lexer.ts';
 import { regexpProblem } from './regexp.ts';
+import { parseDurationText, parseTimestamp } from './time-text.ts';
 import { dynType, formatType, isOptional, type Type } from './types.ts';
-import { CelError, parseDurationText, parseTimestamp } from './values.ts';
+import { CelError } from './values.ts';
 
 type Types = ReadonlyMap<Expr, Type>;
 type Call = Extract<Expr, { kind: 'call' }>;

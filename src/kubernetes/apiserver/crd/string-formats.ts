@@ -2,7 +2,7 @@
 // (apiextensions-apiserver/pkg/apiserver/validation/formats.go, kube-openapi's strfmt).
 
 import { urlError } from '../../api/cel/functions/network.ts';
-import { parseSchemaDuration } from '../../api/cel/values.ts';
+import { parseSchemaDuration } from '../../api/cel/time-text.ts';
 import { isDns1123Label, isDns1123Subdomain } from '../../api/names.ts';
 import { parseTime } from '../../api/time.ts';
 import { parseCidrBlock, parseIp } from '../../api/util/ip.ts';

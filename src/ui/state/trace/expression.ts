@@ -4,8 +4,8 @@
 
 import type { UnplacedEvent } from '../../../base/trace/event.ts';
 import { type Compiled, CompileError, compile, environmentOf } from '../../../kubernetes/api/cel/index.ts';
+import { fromJson } from '../../../kubernetes/api/cel/json.ts';
 import { dynType, stringType } from '../../../kubernetes/api/cel/types.ts';
-import { fromJson } from '../../../kubernetes/api/cel/values.ts';
 
 const environment = environmentOf([
   ['component', stringType],

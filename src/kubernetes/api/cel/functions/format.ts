@@ -2,18 +2,8 @@
 
 import { hexOf } from '../../../../base/lib/encoding/bytes.ts';
 import { quote } from '../../status.ts';
-import {
-  CelError,
-  Duration,
-  formatDuration,
-  formatTimestamp,
-  MapValue,
-  Timestamp,
-  TypeValue,
-  typeName,
-  Uint,
-  type Value,
-} from '../values.ts';
+import { formatDuration, formatTimestamp } from '../time-text.ts';
+import { CelError, Duration, MapValue, Timestamp, TypeValue, typeName, Uint, type Value } from '../values.ts';
 import { formatDouble } from './standard.ts';
 
 /** By verb: the names of the types that it accepts, and the error for any other. */

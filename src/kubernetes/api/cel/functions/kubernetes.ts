@@ -12,7 +12,8 @@ import {
   tryParseQuantity,
 } from '../../quantity.ts';
 import type { Declaration } from '../environment.ts';
-import { CelError, noneOptional, OpaqueValue, Optional, parseTimestamp, type Value } from '../values.ts';
+import { parseTimestamp } from '../time-text.ts';
+import { CelError, noneOptional, OpaqueValue, Optional, type Value } from '../values.ts';
 import { urlError } from './network.ts';
 
 class QuantityValue extends OpaqueValue {

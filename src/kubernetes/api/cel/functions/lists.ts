@@ -1,7 +1,8 @@
 // List and set functions: Kubernetes' lists library, cel-go's ext.Lists (version 3) and ext.Sets.
 
+import { compareValues, equalValues } from '../compare.ts';
 import type { Declaration } from '../environment.ts';
-import { CelError, compareValues, Duration, equalValues, noneOptional, Optional, Uint, type Value } from '../values.ts';
+import { CelError, Duration, noneOptional, Optional, Uint, type Value } from '../values.ts';
 
 const summable = ['int', 'uint', 'double', 'duration'];
 const ordered = [...summable, 'bool', 'string', 'bytes', 'timestamp'];

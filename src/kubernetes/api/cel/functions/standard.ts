@@ -1,21 +1,17 @@
 // CEL's standard operators and functions, and optional values (cel-spec langdef, cel-go stdlib).
 
+import { compareValues, equalValues } from '../compare.ts';
 import type { Declaration } from '../environment.ts';
 import { matches } from '../regexp.ts';
+import { formatDuration, formatTimestamp, parseDurationText, parseTimestamp } from '../time-text.ts';
 import {
   AssociativeList,
   CelError,
-  compareValues,
   Duration,
   describeKey,
-  equalValues,
-  formatDuration,
-  formatTimestamp,
   MapValue,
   noneOptional,
   Optional,
-  parseDurationText,
-  parseTimestamp,
   Timestamp,
   TypeValue,
   typeName,

@@ -3,7 +3,8 @@
 
 import { deepEqual } from '../../../../base/lib/deep-equal.ts';
 import { matchConditionsBudget, runtimeBudget } from '../../../api/cel/index.ts';
-import { CelError, MapValue, toJson, type Value } from '../../../api/cel/values.ts';
+import { toJson } from '../../../api/cel/json.ts';
+import { CelError, MapValue, type Value } from '../../../api/cel/values.ts';
 import type {
   MutatingAdmissionPolicy,
   MutatingAdmissionPolicyBinding,
