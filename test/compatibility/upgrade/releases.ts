@@ -1,4 +1,4 @@
-// The released commits that have an upgrade scenario, oldest first. Tags do not travel with main, so none is used.
+// The released commits that have an upgrade scenario, oldest first.
 
 export const releases = [
   { version: '0.3', commit: '471e030' },
