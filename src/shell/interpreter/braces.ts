@@ -10,6 +10,7 @@ function endOfQuoted(text: string, at: number): number {
     for (let i = at + 1; i < text.length; i++) {
       if (text[i] === char) return i;
       if (text[i] === '\\' && char !== "'") i++;
+      else if (text[i] === '$' && char === '"') i = endOfQuoted(text, i);
     }
     return text.length;
   }
@@ -17,11 +18,12 @@ function endOfQuoted(text: string, at: number): number {
     const open = text[at + 1];
     const close = open === '{' ? '}' : ')';
     let depth = 0;
-    for (let i = at + 1; i < text.length; i++) {
+    for (let i = at + 1; i < text.length; i = endOfQuoted(text, i) + 1) {
       if (text[i] === open) depth++;
       else if (text[i] === close) depth--;
       if (depth === 0) return i;
     }
+    return text.length;
   }
   return at;
 }

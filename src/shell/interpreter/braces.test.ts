@@ -1,0 +1,7 @@
+import { expect, test } from 'vitest';
+import { expandBraces } from './braces.ts';
+
+test.each(['$(echo ")")', '$(echo ")" {c,d})', '$(echo \\) {c,d})', '"$(echo "{c,d}")"'])(
+  'braces are expanded after %s, but not inside it',
+  (substitution) => expect(expandBraces(`${substitution}{a,b}`)).toEqual([`${substitution}a`, `${substitution}b`]),
+);
