@@ -19,11 +19,13 @@ const integers = (combine: (a: bigint, b: bigint) => bigint) =>
 const significantDigits = 15;
 
 /** Sprig computes in decimal, so that 0.1 + 0.2 is 0.3. */
-const decimals = (combine: (a: number, b: number) => number) =>
-  fn('any ...any', (...args) => Number(args.map(toFloat).reduce(combine).toPrecision(significantDigits)));
+const roundDecimal = (value: number) => Number(value.toPrecision(significantDigits));
 
-function divisor<T>(value: T): T {
-  if (!value) throw new Error('runtime error: integer divide by zero');
+const decimals = (combine: (a: number, b: number) => number) =>
+  fn('any ...any', (...args) => roundDecimal(args.map(toFloat).reduce(combine)));
+
+function divisor<T>(value: T, messageIfZero = 'runtime error: integer divide by zero'): T {
+  if (!value) throw new Error(messageIfZero);
   return value;
 }
 
@@ -72,10 +74,10 @@ export const numberFunctions: Functions = {
   max: integers((a, b) => (a - b > 0n ? a : b)),
   min: integers((a, b) => (a - b < 0n ? a : b)),
   addf: decimals((a, b) => a + b),
-  add1f: fn('any', (value) => toFloat(value) + 1),
+  add1f: fn('any', (value) => roundDecimal(toFloat(value) + 1)),
   subf: decimals((a, b) => a - b),
   mulf: decimals((a, b) => a * b),
-  divf: decimals((a, b) => a / divisor(b)),
+  divf: decimals((a, b) => a / divisor(b, 'decimal division by 0')),
   maxf: decimals((a, b) => Math.max(a, b)),
   minf: decimals((a, b) => Math.min(a, b)),
   floor: fn('any', (value) => Math.floor(toFloat(value))),
