@@ -1,7 +1,7 @@
 // Resolves the mounts that the user or a course's file asks for.
 // Invariant: a stored source is a real path, and is in the current folder unless the user has consented.
 
-import { lstatSync, mkdirSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { attempt, messageOf } from '../../../../base/lib/errors.ts';
@@ -26,10 +26,13 @@ export const realSource = (path: string, directory: string): string =>
   realPath(resolve(directory, expandHome(path) ?? ''));
 
 function realPath(path: string): string {
-  if (exists(path)) return realpathSync.native(path);
+  if (existsSync(path)) return realpathSync.native(path);
+  // Such a link must not pass for a missing folder, because its target may be one that needs consent.
+  if (exists(path)) throw new Error(`${path} is a broken symbolic link`);
   return join(realPath(dirname(path)), basename(path));
 }
 
+/** Unlike `existsSync`, this is also true of a broken symbolic link. */
 const exists = (path: string) => attempt(() => lstatSync(path)) !== undefined;
 
 /** Where a WSL shell often starts: the user's folder on Windows, or one above it. */

@@ -96,6 +96,11 @@ needsPosix('Unix sockets').test('a read-only mount of a socket is not described 
   await expect(resolve(mount('../private/socket', true))).rejects.toThrow('control the program behind the socket');
 });
 
+test.each(['link', 'link/new'])('%s is refused if the symlink is broken', async (source) => {
+  symlinkSync('../private/missing', at('project/link'));
+  await expect(resolve(mount(source))).rejects.toThrow(`${at('project/link')} is a broken symbolic link`);
+});
+
 test('a stored mount does not follow a symlink that has replaced it', async () => {
   const stored = await resolve(mount('data'));
   rmSync(at('project/data'), { recursive: true });
