@@ -175,6 +175,9 @@ describe('privilege escalation is prevented', () => {
     expect((await as('chief', 'POST', `${rbac}/clusterroles`, sum)).body.message).toContain(
       '{APIGroups:["*"], Resources:["*"], Verbs:["*"]}\n{NonResourceURLs:["*"], Verbs:["*"]}',
     );
+    await create(`${rbac}/clusterroles`, sum);
+    const ended = await as('chief', 'PATCH', `${rbac}/clusterroles/sum`, { aggregationRule: null }, merge);
+    expect(ended.body.message).toContain(grants);
   });
 
   test('in bindings, unless the user has the bind verb', async () => {

@@ -53,8 +53,9 @@ export function escalationCheck(rbac: RbacAuthorizer, authorizer: () => Authoriz
         if (before && deepEqual(rules, before.rules ?? []) && deepEqual(aggregationRule, before.aggregationRule))
           return;
         if (may(attributes, 'escalate', resource.resource, name)) return;
-        // An aggregated role can gain any rule, so writing one requires all permissions.
-        const all: PolicyRule[] = aggregationRule
+        // An aggregated role can gain any rule, so writing one, or ending its aggregation, requires all permissions.
+        const isAggregated = aggregationRule ?? before?.aggregationRule;
+        const all: PolicyRule[] = isAggregated
           ? [
               { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
               { verbs: ['*'], nonResourceURLs: ['*'] },

@@ -9,6 +9,11 @@ import { type AdmissionPlugin, calledIn } from '../admission.ts';
 
 const externalIps = (service: unknown) => (service as Service | undefined)?.spec?.externalIPs ?? [];
 
+function containersOf(pod: unknown) {
+  const { initContainers = [], containers = [], ephemeralContainers = [] } = (pod as Pod | undefined)?.spec ?? {};
+  return [...initContainers, ...containers, ...ephemeralContainers];
+}
+
 export const optionalPlugins = (core: () => Core): AdmissionPlugin[] => [
   {
     name: 'NamespaceAutoProvision',
@@ -25,10 +30,13 @@ export const optionalPlugins = (core: () => Core): AdmissionPlugin[] => [
   {
     name: 'AlwaysPullImages',
     resources: ['pods'],
-    mutate({ operation, subresource, object }) {
-      if (operation !== 'CREATE' || subresource) return undefined;
-      const { initContainers = [], containers = [] } = (object as unknown as Pod).spec ?? {};
-      for (const container of [...initContainers, ...containers]) container.imagePullPolicy = 'Always';
+    mutate({ subresource, object, old }) {
+      if (subresource && subresource !== 'ephemeralcontainers') return undefined;
+      const containers = containersOf(object);
+      // The policy is immutable, so setting it on every update would block all changes to a pod that predates the plugin.
+      const oldImages = new Set(containersOf(old).map(({ image }) => image));
+      if (containers.every(({ image }) => oldImages.has(image))) return undefined;
+      for (const container of containers) container.imagePullPolicy = 'Always';
       return undefined;
     },
   },
