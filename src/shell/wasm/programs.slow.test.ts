@@ -65,6 +65,7 @@ const cases: Record<string, [script: string, output: string][]> = {
     ['echo abc > f; printf X | dd of=f bs=1 seek=1 conv=notrunc status=none; cat f', 'aXc'],
     ['for i in 1 2 3; do echo $i | tee -a f > /dev/null & done; wait; sort f', '1\n2\n3'],
     ['mkdir d; touch d/{1..500}; ls d | wc -l; rm -r d; ls', '500'],
+    ['rm -f ~', "rm: cannot remove '/home/you': Is a directory"],
     ['ln -s ~ /tmp/l; rm -rf /tmp/l/', "rm: it is dangerous to operate recursively on '/tmp/l/'"],
     [`echo 1 | tee a.txt > f; sed -i '' a.txt f; cat f`, '1'],
   ],

@@ -18,8 +18,12 @@ export function emptyTargetError(name: string, args: string[]): string | undefin
   return `cannot ${name === 'mv' ? 'move' : 'copy'} '${source}' to '': No such file or directory`;
 }
 
-/** The operand of `rm` that is the home directory or contains it. */
+/** Whether `rm` is given -r, -R, -d or one of their long forms, without which it refuses every directory. */
+export const removesDirectories = (args: string[]): boolean => args.some((arg) => /^-(\w*[rRd]|-[rd])/.test(arg));
+
+/** The operand of `rm` that would remove the home directory. */
 export async function protectedOperand(args: string[], { state, io }: CommandContext): Promise<string | undefined> {
+  if (!removesDirectories(args)) return undefined;
   const files = filesIn(state, io.files);
   // rm itself refuses "." and "..".
   const endsInDots = /(^|\/)\.\.?\/*$/;

@@ -7,6 +7,7 @@ import type { NodeClient } from '../../../cluster/node-client.ts';
 import { execError, findExecutable } from '../../../cluster/systemd/executables.ts';
 import { textOf } from '../../../tools/kubectl/resource/data-sources.ts';
 import { type CommandContext, err, out, type ShellCommand, warnIgnored } from '../../command.ts';
+import { removesDirectories } from '../../wasm/safeguards.ts';
 import { editor, pageEditors } from '../editors.ts';
 import { parseWrapper } from '../wrapper-flags.ts';
 import { runInGuest } from './guest.ts';
@@ -119,7 +120,7 @@ export async function runOnNode(
   const terminalCommand = lookUp(word);
   const name = terminalCommand ? basename(word) : word;
   const nodeCommand = commands.get(name);
-  if (name === 'rm' && args.some((arg) => arg && absolute(arg, folder) === '/'))
+  if (name === 'rm' && removesDirectories(args) && args.some((arg) => arg && absolute(arg, folder) === '/'))
     throw new Error("it is dangerous to operate recursively on '/'");
   if (/^(ps|pgrep|pidof|killall)$/.test(name)) {
     const { listProcesses } = await loadModule(() => import('../systemd/processes.ts'));
