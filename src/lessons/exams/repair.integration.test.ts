@@ -101,3 +101,12 @@ skipIf(releaseOnly).test('a token that expired before the paper was marked keeps
     expect(failed(await markTask(task!, host))).toEqual([]);
   }),
 );
+
+skipIf(releaseOnly).test('a bootstrap token that has expired is still marked by its lifetime', () =>
+  sit('1', ['join-worker'], async (host, [task]) => {
+    const values = { ...task!.values, hours: '0' };
+    await shell(host, `ssh controlplane kubeadm token create --description ${task!.namespace} --ttl 5s`);
+    await host.pass(20);
+    expect(failed(await markTask({ ...task!, values }, host))).not.toContain('token');
+  }),
+);
