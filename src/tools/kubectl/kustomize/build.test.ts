@@ -54,6 +54,11 @@ test.each([
   expect(buildKustomization(ioWith(`resources: ["${url}"]`), 'app')).rejects.toThrow(message),
 );
 
+test('refuses a file above a kustomization in the parent directory', async () => {
+  const files = memoryFiles({ '/home/kustomization.yaml': 'resources: [../pod.yaml]', '/pod.yaml': pod });
+  await expect(buildKustomization({ ...ioWith(''), files }, '..')).rejects.toThrow("is not in or below '..'");
+});
+
 test.each([
   ['resources:\n\u00a0\u00a0- pod.yaml\n', 'line 2: found a no-break space'],
   ['resources:\n\t- pod.yaml\n', 'begins with a tab'],
