@@ -1,4 +1,10 @@
-// Decides what runs a command on a node: the Linux guest, a node-specific version, or the terminal's own command.
+// Decides what runs a command in an ssh session. The session is the terminal's own interpreter, working on the node's
+// files. A command can have three implementations:
+// - A program in the guest, the virtual machine of a Linux node. Most are BusyBox. A hollow node has no guest.
+// - A node-specific version, for what the guest cannot do or see: the kubelet, for example, runs outside it.
+// - The terminal's own command.
+//
+// A function that resolves with undefined instead of an exit code has declined the command, and the next one is tried.
 
 import { Flags, flagList } from '../../../base/command/flags.ts';
 import { loadModule } from '../../../base/env/load-module.ts';
@@ -16,8 +22,10 @@ import { loginShell } from './ssh.ts';
 
 const exitCodes = { notExecutable: 126, notFound: 127 };
 
-/** Resolves with undefined to leave the command to the terminal's version. */
 type NodeCommand = (args: string[], run: CommandContext, node: NodeClient) => Promise<number | undefined>;
+
+/** Finds one of the terminal's own commands, by its name or by a path such as /usr/bin/NAME. */
+type LookUp = (word: string) => ShellCommand | undefined;
 
 /** The terminal has these too, but they need the real file system or kernel. */
 const systemPrograms = new Set(
@@ -25,30 +33,56 @@ const systemPrograms = new Set(
   rmdir split stat tar touch tree uname whoami`.split(/\s+/),
 );
 
+const packageManagers = /^(apt(-get|-cache|-mark)?|dpkg)$/;
+const processSubstitutionPath = /^\/dev\/fd\//;
+const devicePath = /^\/dev\/(?!stdin)/;
+
+/** Whether `arg` is %JOB or the PID of a background job. Jobs run in our interpreter, so the guest does not know them. */
+function isJob(arg: string, { state }: CommandContext): boolean {
+  // Jobs get consecutive PIDs after the shell's own, and `exits` has an entry for each job that was ever started.
+  const jobOrdinal = Number(arg) - Number(state.get('$'));
+  return arg.startsWith('%') || (jobOrdinal > 0 && jobOrdinal <= state.machine.exits.length);
+}
+
+/** For a command that also exists outside the guest, whether the guest's is the better one for these arguments. */
 function prefersGuest(name: string, args: string[], run: CommandContext): boolean {
   const has = (pattern: RegExp) => args.some((arg) => pattern.test(arg));
   // Process substitution exists only in our interpreter.
-  if (has(/^\/dev\/fd\//)) return false;
-  // BusyBox walks a tree faster, but lacks GNU's long options and these short ones.
-  if (/^[ef]?grep$/.test(name)) {
-    const isRecursive = has(/^-[a-zA-Z]*[rR]/);
-    const needsGnu = has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
-    return isRecursive && !needsGnu;
+  if (has(processSubstitutionPath)) return false;
+  switch (name) {
+    case 'grep':
+    case 'egrep':
+    case 'fgrep': {
+      // BusyBox walks a tree faster, but lacks GNU's long options and these short ones.
+      const isRecursive = has(/^-[a-zA-Z]*[rR]/);
+      const needsGnu = has(/^-(-\w|[a-zA-Z]*[bdDGIPTUzZ]|\d)/);
+      return isRecursive && !needsGnu;
+    }
+    case 'diff': {
+      const isRecursive = has(/^-\w*r/);
+      return isRecursive;
+    }
+    // The terminal's tail, cat and od can only fetch a whole file from the node, not read a device or an open file.
+    case 'tail': {
+      const follows = has(/^-\w*[fF]/);
+      return follows || has(devicePath);
+    }
+    case 'cat':
+    case 'od':
+      return has(devicePath);
+    case 'hostname':
+      // BusyBox lacks this option.
+      return !has(/^(-I|--all-ip-addresses)$/);
+    case 'sh': {
+      const isInteractive = args.length === 0 && run.input.terminal;
+      // Our interpreter has no process in the guest for $$ to refer to.
+      return isInteractive || has(/\$\$/);
+    }
+    case 'kill':
+      return !args.some((arg) => isJob(arg, run));
+    default:
+      return systemPrograms.has(name);
   }
-  if (name === 'hostname') return !has(/^(-I|--all-ip-addresses)$/);
-  if (name === 'diff') return has(/^-\w*r/);
-  const followOption = /^-\w*[fF]/;
-  if (name === 'tail' && has(followOption)) return true;
-  const devicePath = /^\/dev\/(?!stdin)/;
-  if (/^(cat|tail|od)$/.test(name)) return has(devicePath);
-  // Our interpreter has no process in the guest for $$ to refer to.
-  if (name === 'sh') return args.length === 0 ? run.input.terminal : has(/\$\$/);
-  const { jobs, exits } = run.state.machine;
-  const shellPid = Number(run.state.get('$'));
-  const isJobPid = (arg: string) => Number(arg) > shellPid && Number(arg) <= shellPid + exits.length;
-  if (name === 'kill') return !has(/^%/) && !args.some(isJobPid);
-  if (/^(pkill|pgrep|killall)$/.test(name)) return !jobs.some(({ text }) => text.includes(args.at(-1) ?? ''));
-  return systemPrograms.has(name);
 }
 
 const sudo: NodeCommand = async (args, run, node) => {
@@ -73,14 +107,14 @@ const interactiveBash: NodeCommand = async (args, run, node) => {
   return hasStarted ? 0 : undefined;
 };
 
-const printing =
-  (text: (options: string, node: NodeClient) => string): NodeCommand =>
-  async (args, run, node) => {
-    out(run, `${text(args.join(' '), node)}\n`);
-    return 0;
-  };
+const hostname: NodeCommand = async (args, run, { name, ip }) => {
+  const wantsAddress = args.some((arg) => /-i/i.test(arg));
+  out(run, `${wantsAddress ? ip : name}\n`);
+  return 0;
+};
 
-const commands = new Map<string, NodeCommand>([
+/** These replace the terminal's commands of the same name, unless `prefersGuest` chooses the guest's. */
+const nodeCommands = new Map<string, NodeCommand>([
   ['sudo', sudo],
   ['su', su],
   ['bash', interactiveBash],
@@ -88,69 +122,107 @@ const commands = new Map<string, NodeCommand>([
     name,
     async (args, run) => (run.io.edit ? editor(name)(args, run) : undefined),
   ]),
-  // Only hollow nodes use the rest, apart from hostname -I, which BusyBox lacks.
-  ['hostname', printing((options, { name, ip }) => (/-i/i.test(options) ? ip : name))],
+  ['hostname', hostname],
+  // A Linux node runs the guest's.
   ['uname', () => Promise.reject(new Error('this is a hollow node, which has no kernel'))],
 ]);
 
-/** `lookUp` finds the terminal's own commands. Resolves with undefined for a script or an unknown command. */
+/** One command to be run on a node. */
+interface Invocation {
+  /** As typed, except that a path to one of the terminal's commands, such as /bin/rm, is reduced to its name. */
+  name: string;
+  args: string[];
+  run: CommandContext;
+  node: NodeClient;
+  lookUp: LookUp;
+}
+
+/** Exercises move the kubelet or name a wrong path, so `word` is looked up in the node's files. */
+async function runKubelet(word: string, { args, run, node, lookUp }: Invocation): Promise<number | undefined> {
+  const path = word.includes('/') ? absolute(word, run.state.folder) : word;
+  const error = await execError(node.files, path, 'kubelet');
+  if (!error) return lookUp('kubelet')?.(args, run);
+  err(run, `bash: ${word}: ${error}\n`);
+  return (await findExecutable(node.files, path)) ? exitCodes.notExecutable : exitCodes.notFound;
+}
+
+/** `which` for the kubelet or containerd. It also searches the node's files. */
+async function whichService({ args, run, node }: Invocation): Promise<number> {
+  const file = await findExecutable(node.files, args[0]!);
+  if (file) out(run, `${file.path}\n`);
+  return file ? 0 : 1;
+}
+
+/** One `which` for each name, because some may be the guest's programs and others the terminal's. */
+async function whichEach(names: string[], run: CommandContext): Promise<number> {
+  let code = 0;
+  for (const name of names) code = (await run.words(['which', name], run)) || code;
+  return code;
+}
+
+/** Makes the commands that list processes or sockets include the services that run outside the guest. */
+async function runWithServices({ name, args, run, node }: Invocation): Promise<number | undefined> {
+  if (/^(ps|pgrep|pidof|killall)$/.test(name)) {
+    const { listProcesses } = await loadModule(() => import('../systemd/processes.ts'));
+    return listProcesses(name, args, run, node);
+  }
+  if (node.kind === 'linux' && /^(ss|netstat)$/.test(name)) {
+    const { listSockets } = await loadModule(() => import('../systemd/sockets.ts'));
+    return listSockets([name, ...args], run, node);
+  }
+  return undefined;
+}
+
+/** The guest gets the commands that exist nowhere else, and those for which it is preferred. */
+async function tryGuest({ name, args, run, node, lookUp }: Invocation): Promise<number | undefined> {
+  if (node.kind !== 'linux') return undefined;
+  if (name.includes('/')) {
+    // A script is left to our interpreter, in which it can use kubectl and the terminal's other tools.
+    const content = await node.files.read(absolute(name, run.state.folder));
+    const isBinary = content && textOf(content) === undefined;
+    if (!isBinary) return undefined;
+  }
+  const existsOutsideGuest = lookUp(name) || nodeCommands.has(name);
+  if (existsOutsideGuest && !prefersGuest(name, args, run)) return undefined;
+  return runInGuest(node, [name, ...args], run);
+}
+
+const removesRoot = ({ name, args, run }: Invocation) =>
+  name === 'rm' && removesDirectories(args) && args.some((arg) => arg && absolute(arg, run.state.folder) === '/');
+
+/** Resolves with undefined for a script or an unknown command, which the caller handles. */
 export async function runOnNode(
   node: NodeClient,
   [word = '', ...args]: string[],
   run: CommandContext,
-  lookUp: (name: string) => ShellCommand | undefined,
+  lookUp: LookUp,
 ): Promise<number | undefined> {
-  const { folder } = run.state;
-  // Exercises move the kubelet or name a wrong path, so it is looked up in the node's files.
-  if (basename(word) === 'kubelet') {
-    const path = word.includes('/') ? absolute(word, folder) : word;
-    const error = await execError(node.files, path, 'kubelet');
-    if (!error) return lookUp('kubelet')?.(args, run);
-    err(run, `bash: ${word}: ${error}\n`);
-    return (await findExecutable(node.files, path)) ? exitCodes.notExecutable : exitCodes.notFound;
-  }
-  if (word === 'which' && /^(kubelet|containerd)$/.test(args.join(' '))) {
-    const file = await findExecutable(node.files, args[0]!);
-    if (file) out(run, `${file.path}\n`);
-    return file ? 0 : 1;
-  }
+  const name = lookUp(word) ? basename(word) : word;
+  const invocation = { name, args, run, node, lookUp };
+  if (removesRoot(invocation)) throw new Error("it is dangerous to operate recursively on '/'");
+
+  // Commands that have only one implementation on a node.
+  if (basename(word) === 'kubelet') return runKubelet(word, invocation);
   if (powerCommands.includes(word)) return power(word, args, run, node);
-  if (/^(apt(-get|-cache|-mark)?|dpkg)$/.test(word) && run.io.cluster?.config.kubeadm)
-    return (await loadModule(() => import('../apt/apt.ts'))).packageTools.get(word)?.(args, run);
-  const terminalCommand = lookUp(word);
-  const name = terminalCommand ? basename(word) : word;
-  const nodeCommand = commands.get(name);
-  if (name === 'rm' && removesDirectories(args) && args.some((arg) => arg && absolute(arg, folder) === '/'))
-    throw new Error("it is dangerous to operate recursively on '/'");
-  if (/^(ps|pgrep|pidof|killall)$/.test(name)) {
-    const { listProcesses } = await loadModule(() => import('../systemd/processes.ts'));
-    const code = await listProcesses(name, args, run, node);
-    if (code !== undefined) return code;
+  if (packageManagers.test(word) && run.io.cluster?.config.kubeadm) {
+    const { packageTools } = await loadModule(() => import('../apt/apt.ts'));
+    return packageTools.get(word)?.(args, run);
   }
-  if (node.kind === 'linux' && /^(ss|netstat)$/.test(name)) {
-    const { listSockets } = await loadModule(() => import('../systemd/sockets.ts'));
-    const code = await listSockets([name, ...args], run, node);
-    if (code !== undefined) return code;
+
+  // `which` and `type` search wherever the program that they are asked about would run.
+  if (word === 'which' && /^(kubelet|containerd)$/.test(args.join(' '))) return whichService(invocation);
+  if (node.kind === 'linux' && (name === 'which' || name === 'type')) {
+    const programs = args.filter((arg) => !arg.startsWith('-'));
+    if (name === 'which' && programs.length > 1) return whichEach(programs, run);
+    const { functions, aliases } = run.state;
+    const isKnownToShell = programs.some((each) => lookUp(each) || functions.has(each) || aliases.has(each));
+    if (!isKnownToShell) return runInGuest(node, ['which', ...programs], run);
   }
-  if (node.kind === 'linux') {
-    const names = args.filter((arg) => !arg.startsWith('-'));
-    if (name === 'which' && names.length > 1) {
-      let code = 0;
-      for (const each of names) code = (await run.words([name, each], run)) || code;
-      return code;
-    }
-    const isKnownToShell = (each: string) =>
-      lookUp(each) || run.state.functions.has(each) || run.state.aliases.has(each);
-    if (/^(which|type)$/.test(name) && !names.some(isKnownToShell)) return runInGuest(node, ['which', ...names], run);
-    if (name.includes('/')) {
-      const content = await node.files.read(absolute(name, folder));
-      const isBinary = content && textOf(content) === undefined;
-      if (!isBinary) return undefined;
-    }
-    if (!(terminalCommand || nodeCommand) || prefersGuest(name, args, run)) {
-      const code = await runInGuest(node, [name, ...args], run);
-      if (code !== undefined) return code;
-    }
-  }
-  return (await nodeCommand?.(args, run, node)) ?? terminalCommand?.(args, run);
+
+  return (
+    (await runWithServices(invocation)) ??
+    (await tryGuest(invocation)) ??
+    (await nodeCommands.get(name)?.(args, run, node)) ??
+    lookUp(name)?.(args, run)
+  );
 }
