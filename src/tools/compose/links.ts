@@ -1,4 +1,4 @@
-// Translates a service's `links`, each SERVICE[:ALIAS], into the daemon's.
+// Translates a service's `links`, each SERVICE[:ALIAS], into the Docker daemon's links, each a container and an alias.
 
 import type { ContainerOptions } from '../../nodes/dockerd/api.ts';
 import type { Context } from '../docker/client.ts';
@@ -8,27 +8,30 @@ import { containersOf } from './project.ts';
 
 type Links = NonNullable<ContainerOptions['links']>;
 
-/**
- * On the project's networks, a service's name already resolves to its containers. The default bridge has no DNS, so
- * there a link names a container by ID, and the config hash changes when that container is recreated.
- */
-async function targetsOf(context: Context, model: Model, key: string, target: string): Promise<string[]> {
-  const mode = model.services[key]!.network_mode;
+/** The names or IDs by which the containers of `service` reach those of the service `target`. */
+async function containersToLink(context: Context, model: Model, service: string, target: string): Promise<string[]> {
+  const mode = model.services[service]!.network_mode;
+  // On the project's networks, DNS already resolves a service's name to its containers.
   if (mode !== 'bridge' && mode !== 'host') return [target];
-  if (mode === 'bridge' && model.services[target]?.network_mode === 'bridge') {
-    return replicasOf(await containersOf(context, model.name), target).map(({ status }) => status.id);
-  }
-  throw new Error(`service "${key}" cannot link to "${target}", as they share no network`);
+
+  const sharesDefaultBridge = mode === 'bridge' && model.services[target]?.network_mode === 'bridge';
+  if (!sharesDefaultBridge)
+    throw new Error(`service "${service}" cannot link to "${target}", as they share no network`);
+  // The default bridge has no DNS, so a link names a container by ID. When the target is recreated, the link therefore
+  // changes, and `up` recreates the linking container too (see `configHash`).
+  return replicasOf(await containersOf(context, model.name), target).map(({ status }) => status.id);
 }
 
-/** `replica` is the number of the linking container. */
-export async function linksOf(context: Context, model: Model, key: string, replica: number): Promise<Links> {
+/** The links of one container of `service`. `replica` is its number, as in web-1. */
+export async function linksOf(context: Context, model: Model, service: string, replica: number): Promise<Links> {
   const links: Links = [];
-  for (const link of model.services[key]!.links ?? []) {
+  for (const link of model.services[service]!.links ?? []) {
     const [target = '', givenAlias] = link.split(':');
     const alias = givenAlias || target;
-    for (const container of await targetsOf(context, model, key, target)) {
-      links.push({ container, alias }, { container, alias: `${target}-${replica}` });
+    // As in Compose's getLinks, the number is that of the linking container, not the target's.
+    const numberedAlias = `${target}-${replica}`;
+    for (const container of await containersToLink(context, model, service, target)) {
+      links.push({ container, alias }, { container, alias: numberedAlias });
     }
   }
   return links;
