@@ -27,7 +27,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="body scroll fill-height" tabindex="0">
     <h2 {...plan.language}>{plan.title}</h2>
-    {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+    {#if session.sandbox.error}<SandboxError error={session.sandbox.error} />{/if}
     <FormerWork {session} />
     {#if plan.summary}<p {...plan.language}>{plan.summary}</p>{/if}
     {#if nodes}
@@ -96,7 +96,7 @@
   </div>
   <footer class="wrap-row">
     {#if former}
-      <button type="button" class="btn primary" disabled={session.isBusy} onclick={() => session.adoptSandbox(former)}>
+      <button type="button" class="btn primary" disabled={session.isBusy} onclick={() => session.sandbox.adopt(former)}>
         Continue
       </button>
     {/if}
@@ -104,7 +104,7 @@
       type="button"
       class={['btn', { primary: !former }]}
       disabled={session.isBusy}
-      onclick={() => session.createSandbox()}
+      onclick={() => session.sandbox.create()}
     >
       {scenario?.files.length ? 'Run scripts in a new cluster' : 'Start in a new cluster'}
     </button>

@@ -19,7 +19,7 @@
   function reset() {
     const effect = view.assignment ? 'from the starter code' : 'in a new cluster';
     const question = `Reset this lesson? It starts again ${effect}. The tasks that you passed still count, and you can bring this attempt back from step 1.`;
-    if (confirm(question)) void session.reset();
+    if (confirm(question)) void session.sandbox.reset();
   }
 </script>
 
@@ -56,7 +56,7 @@
         {isApplying ? 'Stop' : 'Show me'}
       </button>
     {/if}
-    <button type="button" class="link-btn" disabled={session.isSwitching} onclick={reset}>Reset</button>
+    <button type="button" class="link-btn" disabled={session.sandbox.isSwitching} onclick={reset}>Reset</button>
   </span>
 </footer>
 

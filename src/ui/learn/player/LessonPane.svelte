@@ -66,7 +66,7 @@
   announcePassedTasks(() => view);
 
   $effect(() => {
-    void [position, session.sandboxError, session.unknownStep];
+    void [position, session.sandbox.error, session.unknownStep];
     if (body) body.scrollTop = 0;
   });
 
@@ -141,12 +141,12 @@
   <ResumeOffer {session} resumption={session.resumption} />
 {:else if session.showsEarlierAttempt}
   <div class="placeholder">
-    {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+    {#if session.sandbox.error}<SandboxError error={session.sandbox.error} />{/if}
     <p>
       This cluster is an earlier attempt at <strong {...session.plan?.language}>{session.plan?.title}</strong>. You can
       look around in it.
     </p>
-    <button type="button" class="btn primary" onclick={() => session.bringBack(currentSandbox.id)}>
+    <button type="button" class="btn primary" onclick={() => session.sandbox.bringBack(currentSandbox.id)}>
       Bring it back
     </button>
     <button type="button" class="btn" onclick={() => session.open(session.id)}>Go to the current attempt</button>
@@ -175,7 +175,7 @@
       aria-label="Lesson text"
       {@attach (element) => on(element, 'click', onClick)}
     >
-      {#if session.sandboxError}<SandboxError error={session.sandboxError} />{/if}
+      {#if session.sandbox.error}<SandboxError error={session.sandbox.error} />{/if}
       <FormerWork {session} />
       <OtherAttempts {session} {view} />
       {#if session.unknownStep}

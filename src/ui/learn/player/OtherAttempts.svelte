@@ -18,7 +18,7 @@
   const { attempts, copies } = $derived.by(() => {
     // they change when a sandbox is added or deleted
     void sandboxes.all;
-    const { lesson, plan } = session;
+    const { lesson, plan } = session.sandbox.target ?? {};
     if (!isRelevant || !lesson || !plan) return { attempts: [], copies: [] };
     return { attempts: earlierAttempts(lesson, plan), copies: otherCopies(lesson, plan) };
   });
@@ -29,12 +29,12 @@
 </script>
 
 {#snippet action(label: string, title: string, onclick: () => void)}
-  <button type="button" class="text-link" {title} disabled={session.isSwitching} {onclick}>{label}</button>
+  <button type="button" class="text-link" {title} disabled={session.sandbox.isSwitching} {onclick}>{label}</button>
 {/snippet}
 
 {#snippet bringBack(sandbox: Sandbox)}
   {@render action('Bring it back', 'Continue with its cluster, files and progress. The other attempt is kept.', () =>
-    session.bringBack(sandbox.id),
+    session.sandbox.bringBack(sandbox.id),
   )}
 {/snippet}
 
@@ -78,7 +78,7 @@
         {@render action(
           'Move to a new one',
           "Keeps your progress and the lesson's files. The objects of passed tasks come from the solution.",
-          () => session.moveToOwnSandbox(),
+          () => session.sandbox.moveToOwnSandbox(),
         )}
       </li>
     {/if}

@@ -27,7 +27,7 @@ export class Presenter {
   start(session: LessonSession): void {
     this.on = true;
     const remember = () => {
-      if (session.isSwitching) attempt(() => sessionStorage.setItem(presentingKey, 'true'));
+      if (session.sandbox.isSwitching) attempt(() => sessionStorage.setItem(presentingKey, 'true'));
     };
     addEventListener('pagehide', remember);
     const endInPage = () => {
@@ -52,7 +52,7 @@ export class Presenter {
       popup.document.head.append(copy);
     }
     const close = () => {
-      if (!session.isSwitching) popup.close();
+      if (!session.sandbox.isSwitching) popup.close();
     };
     const stop = () => this.stop();
     addEventListener('pagehide', close);

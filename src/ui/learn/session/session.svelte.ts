@@ -1,17 +1,15 @@
-// The open lesson: opens it in its sandbox, runs it on the page's cluster and closes it.
+// The open lesson: finds its sandbox, runs it on the page's cluster and closes it.
 // Invariant: the URL names the place in Learn that is shown, or else the step or exam.
 
 import { messageOf } from '../../../base/lib/errors.ts';
 import { ownIdPrefix, siteCourse } from '../../../cluster/browser/site.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import type { Sandbox } from '../../../cluster/sandbox/kinds.ts';
-import { findSandbox, readStored, removeStored, sandboxUrl, writeStored } from '../../../cluster/storage/index.ts';
+import { findSandbox, readStored, removeStored, writeStored } from '../../../cluster/storage/index.ts';
 import { currentId } from '../../../lessons/progress/former-ids.ts';
 import type { Answer } from '../../../lessons/render/view.ts';
 import type { ClusterPlan } from '../../../lessons/runner/cluster-plan.ts';
 import type { FormerWork } from '../../../lessons/sandboxes/former-work.ts';
-import type { PlacedLesson, Resumption } from '../../../lessons/sandboxes/placement.ts';
-import { leaveFor } from '../../sandboxes/sandboxes.svelte.ts';
+import type { Resumption } from '../../../lessons/sandboxes/placement.ts';
 import { ownPaper } from '../../state/exam-mode.svelte.ts';
 import type { Features } from '../../state/features.ts';
 import { repeat } from '../../state/page-time.ts';
@@ -20,6 +18,7 @@ import { LessonImports } from './lesson-imports.svelte.ts';
 import { LessonPanes, type PaneDependencies } from './lesson-panes.ts';
 import { findStep, lessonHash, type Place, parseHash, places, setHash } from './lesson-url.ts';
 import type { LocatedLesson } from './locate.ts';
+import { SandboxSwitch } from './sandbox-switch.svelte.ts';
 
 type Dependencies = PaneDependencies & Pick<Features, 'commands' | 'faults'>;
 
@@ -30,31 +29,26 @@ const clusterStartPollMs = 50;
 const clusterMovePollMs = 1000;
 
 const loadLocate = () => import('./locate.ts');
-const loadPlacement = () => import('../../../lessons/sandboxes/placement.ts');
 const loadFormerWork = () => import('../../../lessons/sandboxes/former-work.ts');
-const loadReset = () => import('../../../lessons/sandboxes/reset.ts');
 const loadRunHost = () => import('./run-host.ts');
 
 export class LessonSession {
   readonly catalog: LessonCatalog;
   readonly imports: LessonImports;
   readonly panes: LessonPanes;
+  readonly sandbox: SandboxSwitch;
   view = $state.raw<LessonView | undefined>();
-  /** The open lesson and the sandbox that it needs, once both are known. */
-  lesson = $state.raw<PlacedLesson | undefined>();
+  /** The sandbox that the open lesson needs, once that is known. */
   plan = $state.raw<ClusterPlan | undefined>();
   resumption = $state.raw<Resumption | undefined>();
   /** This sandbox was opened by name, and holds an attempt that a reset has replaced. */
   showsEarlierAttempt = $state(false);
   formerWork = $state.raw<FormerWork | undefined>();
-  /** Why the lesson's sandbox could not be created. */
-  sandboxError = $state.raw<unknown>();
   /** Why no lesson could be opened. */
   problem = $state('');
   /** A step that the URL named and the lesson does not have. */
   unknownStep = $state('');
-  /** The page is preparing another sandbox for the lesson, and will then load it. */
-  isSwitching = $state(false);
+  /** A lesson is being opened. */
   waiting = $state(false);
   /** The current step's answers are shown regardless of progress. */
   revealed = $state(false);
@@ -77,11 +71,21 @@ export class LessonSession {
     });
     this.#page = page;
     this.panes = new LessonPanes(page, this);
+    this.sandbox = new SandboxSwitch(page, {
+      requestedStep: () => this.#requestedStep,
+      shownStep: () => this.#stepName,
+      onReady: () => this.#run?.close(),
+      onNewTab: () => this.close(),
+      onFailure: (problem) => {
+        this.close(false);
+        this.problem = problem;
+      },
+    });
   }
 
   /** The lesson is changing the cluster or the sandbox, so no other operation may start. */
   get isBusy(): boolean {
-    return this.isSwitching || this.view?.state === 'loading' || this.view?.solution?.stage === 'applying';
+    return this.sandbox.isSwitching || this.view?.state === 'loading' || this.view?.solution?.stage === 'applying';
   }
 
   /** Opens a lesson. Unless its sandbox is this one, that reloads the page. */
@@ -139,7 +143,7 @@ export class LessonSession {
       const at = parseHash(location.hash);
       const [, address] = /^#lessons(?:\/(.+))?$/.exec(location.hash) ?? [];
       this.overview = places.find((place) => location.hash.startsWith(`#${place}`)) ?? '';
-      // not `location.hash`, which is also empty once a class or sandbox link has been read
+      // The event's URL decides, because `location.hash` is also empty once a class or sandbox link has been read.
       if (event && !event.newURL.includes('#') && (this.#id || this.exam)) this.close();
       if (address) this.imports.address = address;
       if (location.hash.startsWith('#exam/')) this.openExam(location.hash.slice(1));
@@ -156,7 +160,7 @@ export class LessonSession {
         this.exam = ownPaper;
         this.#showColumn();
       }
-      // earlier releases stored this only in the layout, which all sandboxes share
+      // Earlier releases stored no 'lesson-shown'. They had only the layout, which all sandboxes share.
       else if (isAvailable && readStored('lesson-shown', this.#page.layout.lessonOpen))
         this.#load(currentId(last), undefined, 'restore');
       else this.#page.layout.lessonOpen = false;
@@ -202,11 +206,11 @@ export class LessonSession {
     const { lesson, plan, place, formerWork, needsOffer, isEarlierAttempt } = located;
     if (isCancelled()) return;
     const isElsewhere = place.kind === 'switch' || place.kind === 'create';
-    // loading a sandbox never leads to another one
+    // Restoring the last open lesson must not take the learner out of the sandbox that they loaded.
     const staysHere = intent === 'restore' && isElsewhere;
     if (staysHere && !isEarlierAttempt) return this.close();
     this.#id = lesson.id;
-    this.lesson = lesson;
+    this.sandbox.setLesson({ lesson, plan });
     this.plan = plan;
     this.formerWork = formerWork;
     if (staysHere) {
@@ -214,11 +218,11 @@ export class LessonSession {
       this.waiting = false;
       return;
     }
-    if (place.kind === 'switch') return this.#switchTo(place.id, this.#requestedStep);
+    if (place.kind === 'switch') return this.sandbox.switchTo(place.id, lessonHash(lesson.id, this.#requestedStep));
     if (place.kind === 'create') {
-      if (!needsOffer) await this.createSandbox();
+      if (!needsOffer) await this.sandbox.create();
       // the pane now shows the offer, or why the sandbox could not be created
-      if (!isCancelled() && !this.isSwitching) this.waiting = false;
+      if (!isCancelled() && !this.sandbox.isSwitching) this.waiting = false;
     } else if (place.kind === 'ask' && intent !== 'continue') {
       this.resumption = place.resumption;
       this.waiting = false;
@@ -306,87 +310,9 @@ export class LessonSession {
 
   /** Continues the lesson in another sandbox that has it, or else here. */
   resume(sandbox?: string): void {
-    // if another tab has deleted that sandbox, ask again
-    if (!sandbox || !findSandbox(sandbox)) {
-      this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
-      return;
-    }
-    void this.#enter(async (lesson) => {
-      (await loadPlacement()).chooseCopy(lesson, sandbox);
-      return sandbox;
-    }, this.#requestedStep);
-  }
-
-  /** Creates a sandbox for the lesson and switches to it. */
-  createSandbox(): Promise<void> {
-    const create = async (lesson: PlacedLesson, plan: ClusterPlan) =>
-      (await loadPlacement()).ensureLessonSandbox(lesson, plan);
-    return this.#enter(create, this.#requestedStep);
-  }
-
-  /** Continues in the lesson's former sandbox, with the images that it has now. */
-  adoptSandbox(sandbox: Sandbox): Promise<void> {
-    return this.#enter(async (_, plan) => {
-      (await loadFormerWork()).adoptSandbox(sandbox, plan);
-      return sandbox.id;
-    });
-  }
-
-  /** Starts the lesson again in a new sandbox. This attempt is kept. */
-  reset(): Promise<void> {
-    return this.#enter(async (lesson, plan) => (await loadReset()).resetLesson(lesson, plan));
-  }
-
-  /** Leaves a sandbox that other lessons share for a new one, with the progress and the lesson's files. */
-  moveToOwnSandbox(): Promise<void> {
-    return this.#enter(async (lesson, plan) => {
-      await this.#page.files.flush();
-      return (await loadReset()).moveToOwnSandbox(lesson, plan);
-    }, this.#stepName);
-  }
-
-  /** Continues the earlier attempt in `sandbox`. The current one is kept. */
-  bringBack(sandbox: string): Promise<void> {
-    return this.#enter(async (lesson) => {
-      (await loadReset()).bringBackAttempt(lesson, sandbox);
-      return sandbox;
-    });
-  }
-
-  /** Switches to the sandbox whose ID `prepare` returns. */
-  async #enter(prepare: (lesson: PlacedLesson, plan: ClusterPlan) => Promise<string>, step?: string): Promise<void> {
-    const { lesson, plan } = this;
-    if (!lesson || !plan || this.isSwitching) return;
-    const generation = this.#generation;
-    this.isSwitching = true;
-    this.sandboxError = undefined;
-    try {
-      const sandbox = await prepare(lesson, plan);
-      if (generation !== this.#generation) return;
-      this.#run?.close();
-      this.#switchTo(sandbox, step);
-    } catch (error) {
-      if (generation !== this.#generation) return;
-      this.isSwitching = false;
-      this.sandboxError = error;
-    }
-  }
-
-  #switchTo(sandbox: string, step?: string): void {
-    // This tab stays attached to the Docker cluster. Browsers allow a new tab only just after a click.
-    if (this.#page.connection.cluster?.dockerLink?.state === 'connected' && navigator.userActivation?.isActive) {
-      window.open(sandboxUrl(sandbox, lessonHash(this.#id, step)), '_blank', 'noopener');
-      this.close();
-      return;
-    }
-    this.isSwitching = true;
-    const generation = this.#generation;
-    const isCancelled = () => generation !== this.#generation;
-    // the current history entry names the lesson, so the Back button would switch again
-    leaveFor(this.#page, sandbox, lessonHash(this.#id, step), { replace: true, isCancelled }).catch((error) => {
-      this.close(false);
-      this.problem = `Switching to its sandbox failed: ${messageOf(error)}.`;
-    });
+    // If another tab has deleted that sandbox, the lesson is reopened, which offers the remaining choices.
+    if (sandbox && findSandbox(sandbox)) void this.sandbox.chooseCopy(sandbox);
+    else this.open(this.#id, this.#requestedStep, sandbox ? 'open' : 'continue');
   }
 
   verify(): void {
@@ -424,17 +350,15 @@ export class LessonSession {
     this.#dispose = undefined;
     this.#run = undefined;
     this.#generation++;
-    this.isSwitching = false;
+    this.sandbox.setLesson(undefined);
     this.#id = '';
     this.exam = '';
     this.unknownStep = '';
     this.view = undefined;
-    this.lesson = undefined;
     this.plan = undefined;
     this.resumption = undefined;
     this.showsEarlierAttempt = false;
     this.formerWork = undefined;
-    this.sandboxError = undefined;
     this.waiting = false;
     this.panes.updateAssistance();
     this.#page.editorState.highlightedField = undefined;
