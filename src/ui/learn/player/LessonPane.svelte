@@ -2,10 +2,8 @@
 <script lang="ts">
   import { flushSync, onDestroy, onMount } from 'svelte';
   import { on } from 'svelte/events';
-  import { currentSandbox } from '../../../cluster/storage/index.ts';
   import { announceText } from '../../common/announce.ts';
   import { PaneFocus } from '../../common/pane-focus.ts';
-  import SandboxError from '../../sandboxes/SandboxError.svelte';
   import { useFeatures } from '../../state/features.ts';
   import { later } from '../../state/page-time.ts';
   import ReportFailure from '../classroom/ReportFailure.svelte';
@@ -16,22 +14,19 @@
   import { openPrediction } from '../session/step-progress.ts';
   import { isSpoiler, tasksPassed } from '../session/steps.ts';
   import { announcePassedTasks } from './announce-tasks.svelte.ts';
-  import ClusterOffer from './ClusterOffer.svelte';
   import Completion from './Completion.svelte';
-  import FormerWork from './FormerWork.svelte';
   import LessonFooter from './LessonFooter.svelte';
   import LessonHeader from './LessonHeader.svelte';
+  import LessonNotices from './LessonNotices.svelte';
+  import LessonPlaceholder from './LessonPlaceholder.svelte';
   import { clickedLessonLink } from './lesson-links.ts';
-  import OtherAttempts from './OtherAttempts.svelte';
   import PresenterNotes from './PresenterNotes.svelte';
   import PrintableLesson from './PrintableLesson.svelte';
   import { Presenter } from './presenter.svelte.ts';
-  import ResumeOffer from './ResumeOffer.svelte';
-  import ScriptText from './ScriptText.svelte';
   import Tasks from './Tasks.svelte';
 
   let { session }: { session: LessonSession } = $props();
-  const { connection, layout, selection, stepping } = useFeatures();
+  const { layout, selection, stepping } = useFeatures();
   const copyStatusMs = 2000;
   let body: HTMLElement | undefined = $state();
   let heading: HTMLElement | undefined = $state();
@@ -48,7 +43,6 @@
     return () => (layout.presenting = false);
   });
 
-  const nodes = $derived(connection.processesNow.filter(({ role }) => role === 'node').length);
   const view = $derived(session.view);
   const step = $derived(view?.steps[view.step]);
   const complete = $derived(step ? tasksPassed(step) : false);
@@ -137,32 +131,8 @@
 <!-- the browser lays out the printed page as soon as beforeprint returns -->
 <svelte:window onbeforeprint={() => flushSync(() => (printing = true))} onafterprint={() => (printing = false)} />
 
-{#if session.resumption}
-  <ResumeOffer {session} resumption={session.resumption} />
-{:else if session.showsEarlierAttempt}
-  <div class="placeholder">
-    {#if session.sandbox.error}<SandboxError error={session.sandbox.error} />{/if}
-    <p>
-      This cluster is an earlier attempt at <strong {...session.plan?.language}>{session.plan?.title}</strong>. You can
-      look around in it.
-    </p>
-    <button type="button" class="btn primary" onclick={() => session.sandbox.bringBack(currentSandbox.id)}>
-      Bring it back
-    </button>
-    <button type="button" class="btn" onclick={() => session.open(session.id)}>Go to the current attempt</button>
-  </div>
-{:else if !view && session.plan && !session.waiting && !session.problem}
-  <ClusterOffer {session} plan={session.plan} />
-{:else if !view}
-  <div class="placeholder">
-    {#if session.problem}
-      <p class="problem" role="alert">The lesson could not be opened. {session.problem}</p>
-      <FormerWork {session} />
-      <button type="button" class="btn" onclick={() => session.showOverview()}>All lessons</button>
-    {:else}
-      <p role="status">Opening the lesson…</p>
-    {/if}
-  </div>
+{#if !view}
+  <LessonPlaceholder {session} />
 {:else}
   <div class={['lesson sized', { large: presenter.on, pins: pinsTask || isPredicting }]}>
     <LessonHeader {session} {view} {presenter} />
@@ -175,43 +145,7 @@
       aria-label="Lesson text"
       {@attach (element) => on(element, 'click', onClick)}
     >
-      {#if session.sandbox.error}<SandboxError error={session.sandbox.error} />{/if}
-      <FormerWork {session} />
-      <OtherAttempts {session} {view} />
-      {#if session.unknownStep}
-        <p class="notice" role="alert">
-          This lesson has no step “<span translate="no">{session.unknownStep.slice(0, 80)}</span>”, so step {view.step +
-            1} is shown. The link may be mistyped or out of date.
-        </p>
-      {/if}
-      {#if view.error}
-        <p class="problem" role="alert">{view.error}</p>
-        <button type="button" class="btn again" onclick={() => session.open(view.id, undefined, 'continue')}>
-          Try again
-        </button>
-      {/if}
-      {#each view.scripts?.failures ?? [] as { problem, output }, i (i)}
-        <div class="problem">
-          <p role="alert">Set-up did not complete. {problem}</p>
-          {#if output}<ScriptText label="Set-up output" text={output} />{/if}
-        </div>
-      {/each}
-      {#if nodes !== 2 && !session.plan?.config && connection.cluster?.nodePool}
-        <p class="notice">
-          The lessons assume two nodes, but this cluster has {nodes}. Use <em>Options</em> in the cluster view to add or remove
-          nodes.
-        </p>
-      {/if}
-      {#if view.passedElsewhere === 'all'}
-        <p class="notice">
-          You completed this lesson in another cluster. This one starts without your objects. Press <em>Reset</em> to take
-          the lesson again.
-        </p>
-      {:else if view.passedElsewhere === 'some' && view.solvable}
-        <p class="notice">
-          You passed some tasks in another cluster. Here, their objects come from the lesson's solution.
-        </p>
-      {/if}
+      <LessonNotices {session} {view} />
       {#if step}
         <!-- A new element is spoken when it gets the focus, even if the last step's heading had it. -->
         {#key position}<h3 tabindex="-1" bind:this={heading} {...view.language}>{view.step + 1}. {step.title}</h3>{/key}
@@ -291,37 +225,18 @@
 {/if}
 
 <style>
-  .lesson,
-  .placeholder {
+  .lesson {
     display: flex;
     flex-direction: column;
     height: 100%;
     min-height: 0;
     background: var(--surface);
-  }
-
-  .lesson {
     /* centres a readable column when the pane is wide */
     --margin: max(18px, 50% - 340px * var(--lesson-size, 1));
   }
 
   .large {
     --lesson-size: 1.5;
-  }
-
-  .placeholder {
-    align-items: flex-start;
-    gap: 10px;
-    color: var(--ink-2);
-    overflow: auto;
-  }
-
-  .placeholder > p {
-    margin: 20px 16px 0;
-  }
-
-  .placeholder > .btn {
-    margin: 0 16px;
   }
 
   .body {
@@ -376,15 +291,6 @@
   .preparing {
     padding: 6px var(--margin);
     background: var(--waiting-soft);
-  }
-
-  .problem {
-    margin-bottom: 10px;
-    color: var(--failed);
-  }
-
-  .again {
-    margin-bottom: 14px;
   }
 
   .onward {
