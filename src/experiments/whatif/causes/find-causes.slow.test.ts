@@ -8,7 +8,8 @@ import { compareOutcomes } from '../compare.ts';
 import { createSimulator } from '../experiment/create-simulator.ts';
 import type { Outcome } from '../report.ts';
 import type { Scenario } from '../scenario.ts';
-import { type CauseCase, causeCases } from '../testing/cause-cases.ts';
+import type { CauseCase } from '../testing/cause-cases/case.ts';
+import { causeCases } from '../testing/cause-cases.ts';
 import { scenarioOfFile } from '../testing/files.ts';
 import { budget, deployment, object, scenarioOf } from '../testing/scenarios.ts';
 
