@@ -1,5 +1,5 @@
-// A fake cluster for component tests and development: in-memory list, watch, create, patch and delete, and a few
-// scripted reactions with trace events. Never shipped.
+// A fake cluster for component tests and development: two nodes, and processes, faults and a clock that only record
+// their state. Never shipped.
 
 import type { ProcessFaults } from '../../base/env/process-faults.ts';
 import type { Gate, TraceRecord } from '../../base/env/trace.ts';
@@ -8,44 +8,22 @@ import { TraceLog } from '../../base/trace/log.ts';
 import type { Cluster, ProcessStatus } from '../../cluster/cluster.ts';
 import { type ClusterConfig, defaultClusterConfig, processes as processesOf } from '../../cluster/config/config.ts';
 import { Partitions } from '../../cluster/partitions.ts';
-
-// biome-ignore lint/suspicious/noExplicitAny: objects of any kind pass through here
-type Any = any;
-
-const kindsOf: Record<string, [string, string]> = {
-  namespaces: ['v1', 'Namespace'],
-  nodes: ['v1', 'Node'],
-  pods: ['v1', 'Pod'],
-  services: ['v1', 'Service'],
-  events: ['v1', 'Event'],
-  configmaps: ['v1', 'ConfigMap'],
-  deployments: ['apps/v1', 'Deployment'],
-  replicasets: ['apps/v1', 'ReplicaSet'],
-  leases: ['coordination.k8s.io/v1', 'Lease'],
-  endpointslices: ['discovery.k8s.io/v1', 'EndpointSlice'],
-  statefulsets: ['apps/v1', 'StatefulSet'],
-  daemonsets: ['apps/v1', 'DaemonSet'],
-  jobs: ['batch/v1', 'Job'],
-  cronjobs: ['batch/v1', 'CronJob'],
-  replicationcontrollers: ['v1', 'ReplicationController'],
-  horizontalpodautoscalers: ['autoscaling/v2', 'HorizontalPodAutoscaler'],
-  poddisruptionbudgets: ['policy/v1', 'PodDisruptionBudget'],
-  ingresses: ['networking.k8s.io/v1', 'Ingress'],
-  networkpolicies: ['networking.k8s.io/v1', 'NetworkPolicy'],
-  persistentvolumeclaims: ['v1', 'PersistentVolumeClaim'],
-  persistentvolumes: ['v1', 'PersistentVolume'],
-  secrets: ['v1', 'Secret'],
-};
+import { type Any, FakeApiServer, type Writer } from './fake-api-server.ts';
+import { rollOut } from './fake-rollout.ts';
 
 export class FakeCluster implements Cluster {
   readonly config: ClusterConfig;
   readOnly = false;
   readonly trace = new TraceLog();
   readonly conductor = new Conductor();
-  readonly objects = new Map<string, Any>();
-  readonly #watchers = new Set<{ resource: string; push: (line: string) => void }>();
+  readonly #api = new FakeApiServer({
+    onCommitted: (record) => void this.gate('kube-apiserver-1', record),
+    onApplied: (resource, object) => {
+      if (resource === 'deployments') void this.roll(object);
+    },
+  });
+  readonly objects = this.#api.objects;
   readonly #release = new Map<number, () => void>();
-  #revision = 100;
   #span = 1;
   #leader = 'etcd-1';
   #term = 2;
@@ -183,9 +161,9 @@ export class FakeCluster implements Cluster {
       role: name === this.#leader ? 'leader' : 'follower',
       term: this.#term,
       leader: this.#leader,
-      commitIndex: this.#revision,
-      appliedIndex: this.#revision,
-      revision: this.#revision,
+      commitIndex: this.#api.revision,
+      appliedIndex: this.#api.revision,
+      revision: this.#api.revision,
     };
   }
 
@@ -209,230 +187,20 @@ export class FakeCluster implements Cluster {
   }
 
   /** Stores an object and notifies watchers. Returns it as stored. */
-  put(resource: string, object: Any, by?: { component: string; spanId: string }): Any {
-    const [apiVersion, kind] = kindsOf[resource] as [string, string];
-    const key = `${resource}/${object.metadata.namespace ?? ''}/${object.metadata.name}`;
-    const before = this.objects.get(key);
-    const resourceVersion = String(++this.#revision);
-    const stored = {
-      apiVersion,
-      kind,
-      ...object,
-      metadata: {
-        uid: before?.metadata.uid ?? `uid-${resourceVersion}`,
-        creationTimestamp: before?.metadata.creationTimestamp ?? new Date().toISOString(),
-        ...object.metadata,
-        resourceVersion,
-      },
-    };
-    this.objects.set(key, stored);
-    this.#notify(resource, before ? 'MODIFIED' : 'ADDED', stored);
-    const { name, namespace, uid } = stored.metadata;
-    const verb = before ? 'update' : 'create';
-    void this.gate('kube-apiserver-1', {
-      gate: 'committed',
-      subject: { kind, name, uid, resourceVersion, ...(namespace ? { namespace } : {}) },
-      intents: [{ type: 'write', verb }],
-      detail: { user: '', verb },
-      ...(by ? { parentSpanId: by.spanId } : {}),
-    });
-    return stored;
+  put(resource: string, object: Any, by?: Writer): Any {
+    return this.#api.put(resource, object, by);
   }
 
   remove(resource: string, namespace: string, name: string): boolean {
-    const key = `${resource}/${namespace}/${name}`;
-    const object = this.objects.get(key);
-    if (!object) return false;
-    this.objects.delete(key);
-    this.#notify(resource, 'DELETED', object);
-    return true;
-  }
-
-  #notify(resource: string, type: string, object: Any): void {
-    for (const watcher of this.#watchers)
-      if (watcher.resource === resource) watcher.push(`${JSON.stringify({ type, object })}\n`);
+    return this.#api.remove(resource, namespace, name);
   }
 
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
-    const url = new URL(path, 'http://cluster');
-    const match =
-      /^\/(?:api|apis\/[^/]+)\/v[12](?:\/namespaces\/([^/]+)(?=\/))?\/([a-z]+)(?:\/([^/]+))?(?:\/(.+))?$/.exec(
-        url.pathname,
-      );
-    if (!match) return status(404, 'NotFound', 'the server could not find the requested resource');
-    const [, namespace, resource = '', name, rest] = match;
-    const method = init.method ?? 'GET';
-    if (rest?.startsWith('proxy'))
-      return new Response('<!doctype html><title>Welcome</title><h1>Welcome aboard</h1><p>Served by a pod.</p>', {
-        headers: { 'content-type': 'text/html' },
-      });
-    if (rest === 'log') return new Response('starting\nlistening on :80\n');
-    if (!kindsOf[resource]) return status(404, 'NotFound', 'the server could not find the requested resource');
-    const key = `${resource}/${namespace ?? ''}/${name}`;
-    if (method === 'GET' && name) {
-      const found = this.objects.get(key);
-      return found ? Response.json(found) : status(404, 'NotFound', `${resource} "${name}" not found`);
-    }
-    if (method === 'GET') {
-      if (url.searchParams.has('watch'))
-        return this.#watch(resource, Number(url.searchParams.get('resourceVersion')), init.signal ?? undefined);
-      const items = [...this.objects].filter(
-        ([at]) => at.startsWith(`${resource}/`) && (!namespace || at.startsWith(`${resource}/${namespace}/`)),
-      );
-      return Response.json({
-        items: items.map(([, item]) => item),
-        metadata: { resourceVersion: String(this.#revision) },
-      });
-    }
-    if (method === 'DELETE')
-      return this.remove(resource, namespace ?? '', name ?? '')
-        ? Response.json({})
-        : status(404, 'NotFound', 'not found');
-    const body = JSON.parse(String(init.body)) as Any;
-    const stored = this.put(resource, { ...body, metadata: { ...body.metadata, ...(namespace ? { namespace } : {}) } });
-    if (resource === 'deployments') void this.roll(stored);
-    return Response.json(stored, { status: 201 });
+    return this.#api.respond(path, init);
   }
 
-  /** First replays the changes after `since`, except for deleted objects. */
-  #watch(resource: string, since: number, signal: AbortSignal | undefined): Response {
-    const encoder = new TextEncoder();
-    let watcher: { resource: string; push: (line: string) => void };
-    const body = new ReadableStream<Uint8Array>({
-      start: (controller) => {
-        watcher = { resource, push: (line) => controller.enqueue(encoder.encode(line)) };
-        this.#watchers.add(watcher);
-        for (const [key, object] of this.objects)
-          if (key.startsWith(`${resource}/`) && since > 0 && Number(object.metadata.resourceVersion) > since)
-            watcher.push(`${JSON.stringify({ type: 'ADDED', object })}\n`);
-        signal?.addEventListener('abort', () => this.#watchers.delete(watcher));
-      },
-      cancel: () => {
-        this.#watchers.delete(watcher);
-      },
-    });
-    return new Response(body);
+  /** Creates and starts the pods of a stored Deployment. */
+  roll(deployment: Any): Promise<void> {
+    return rollOut(deployment, { put: this.put.bind(this), gate: this.gate.bind(this), delayMs: this.delay });
   }
-
-  /** What the controllers, the scheduler and the kubelets would do about a Deployment. */
-  async roll(deployment: Any): Promise<void> {
-    const pause = () => new Promise((resolve) => setTimeout(resolve, this.delay));
-    const { name, namespace } = deployment.metadata;
-    const cm = 'kube-controller-manager-1';
-    let cause = { resourceVersion: deployment.metadata.resourceVersion };
-    await pause();
-    let spanId = await this.gate(cm, {
-      gate: 'reconcile',
-      subject: { kind: 'Deployment', namespace, name },
-      causes: [cause],
-      saw: { replicaSets: 0, wanted: deployment.spec.replicas },
-      intents: [{ type: 'createReplicaSet', name: `${name}-7d4b9c6f5`, replicas: deployment.spec.replicas }],
-    });
-    const rs = this.put(
-      'replicasets',
-      {
-        metadata: { name: `${name}-7d4b9c6f5`, namespace, ownerReferences: [owner(deployment)] },
-        spec: { replicas: deployment.spec.replicas, template: deployment.spec.template },
-        status: {},
-      },
-      { component: cm, spanId },
-    );
-    const pods: Any[] = [];
-    for (let i = 0; i < deployment.spec.replicas; i++) {
-      await pause();
-      const podName = `${rs.metadata.name}-${['x7k2p', 'q9vzt', 'm4cfw', 'b8hnd', 'k2rsl'][i] ?? `p${i}`}`;
-      cause = { resourceVersion: rs.metadata.resourceVersion };
-      spanId = await this.gate(cm, {
-        gate: 'reconcile',
-        subject: { kind: 'ReplicaSet', namespace, name: rs.metadata.name },
-        causes: [cause],
-        saw: { pods: i, wanted: deployment.spec.replicas },
-        intents: [{ type: 'create', kind: 'Pod', name: `${namespace}/${podName}` }],
-      });
-      const pod = {
-        metadata: {
-          name: podName,
-          namespace,
-          labels: deployment.spec.template.metadata.labels,
-          ownerReferences: [owner(rs)],
-        },
-        spec: deployment.spec.template.spec,
-        status: { phase: 'Pending' },
-      };
-      pods.push(this.put('pods', pod, { component: cm, spanId }));
-    }
-    for (const [i, pod] of pods.entries()) {
-      await pause();
-      const nodeName = `node-${(i % 2) + 1}`;
-      spanId = await this.gate('kube-scheduler-1', {
-        gate: 'schedule',
-        subject: { kind: 'Pod', namespace, name: pod.metadata.name },
-        causes: [{ resourceVersion: pod.metadata.resourceVersion }],
-        saw: { feasible: 2, evaluated: 2, rejected: 0 },
-        intents: [{ type: 'bind', node: nodeName }],
-      });
-      const bound = this.put(
-        'pods',
-        { ...pod, spec: { ...pod.spec, nodeName } },
-        { component: 'kube-scheduler-1', spanId },
-      );
-      await pause();
-      spanId = await this.gate(nodeName, {
-        gate: 'runtime',
-        subject: { kind: 'Pod', namespace, name: pod.metadata.name },
-        causes: [{ resourceVersion: bound.metadata.resourceVersion }],
-        intents: [{ type: 'StartContainer', container: pod.spec.containers[0].name }],
-        detail: { call: 'StartContainer' },
-      });
-      const running = (ready: boolean) => ({
-        ...bound,
-        status: {
-          phase: 'Running',
-          podIP: `10.244.${(i % 2) + 1}.${i + 2}`,
-          conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
-          containerStatuses: [
-            { name: pod.spec.containers[0].name, ready, restartCount: 0, image: 'nginx', state: { running: {} } },
-          ],
-        },
-      });
-      this.put('pods', running(false), { component: nodeName, spanId });
-      await pause();
-      pods[i] = this.put('pods', running(true), { component: nodeName, spanId });
-      this.put('endpointslices', {
-        metadata: { name: `${name}-abc`, namespace, labels: { 'kubernetes.io/service-name': name } },
-        ports: [{ name: 'http', port: 80 }],
-        endpoints: pods.slice(0, i + 1).map((each) => ({
-          addresses: [each.status.podIP],
-          conditions: { ready: true },
-          targetRef: { kind: 'Pod', name: each.metadata.name, namespace },
-        })),
-      });
-    }
-    this.put('deployments', {
-      ...deployment,
-      status: {
-        replicas: pods.length,
-        readyReplicas: pods.length,
-        availableReplicas: pods.length,
-        updatedReplicas: pods.length,
-      },
-    });
-  }
-}
-
-function owner(object: Any) {
-  return {
-    apiVersion: object.apiVersion,
-    kind: object.kind,
-    name: object.metadata.name,
-    uid: object.metadata.uid,
-    controller: true,
-  };
-}
-
-function status(code: number, reason: string, message: string): Response {
-  return Response.json(
-    { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, reason, code },
-    { status: code },
-  );
 }
