@@ -3,9 +3,9 @@
 import { listedAddons } from '../../../addons/registry.ts';
 import { isBuiltInDriver } from '../../../kubernetes/client/component-helpers/disk-driver.ts';
 import { formatImageReference, parseImageReference } from '../../../kubernetes/cri/image-reference.ts';
-import { podSpecPath } from '../commands/set.ts';
 import type { KubectlIo } from '../io.ts';
 import { at, type KubeObject } from '../object.ts';
+import { podSpecPath } from '../resource/pod-spec.ts';
 import { textOf, userObjects } from './objects.ts';
 
 const platformLabel = /^kubernetes\.io\/(os|arch)$/;
