@@ -10,8 +10,9 @@ import type { WhatIfHost } from '../experiments/whatif/host.ts';
 import type { PacketPath } from '../explain/packet-path/model.ts';
 import type { KubectlIo } from '../tools/kubectl/io.ts';
 import type { CommandRecord } from './commands/why/failed-commands.ts';
-import type { ArrayEntries, State } from './interpreter/state.ts';
+import type { State } from './interpreter/state.ts';
 import type { Input, Output } from './interpreter/streams.ts';
+import type { ArrayEntries } from './interpreter/values.ts';
 
 export interface ShellIo extends KubectlIo {
   files: ShellFiles;

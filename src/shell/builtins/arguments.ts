@@ -4,7 +4,7 @@ import { flagList } from '../../base/command/flags.ts';
 import { scan } from '../../base/command/scan.ts';
 import { BuiltinError, type CommandContext, err } from '../command.ts';
 import { errorSource } from '../interpreter/call-stack.ts';
-import { splitSubscript } from '../interpreter/state.ts';
+import { splitSubscript } from '../interpreter/values.ts';
 
 /** `letters` is in the format of getopts. Those in `unsupported` exist in bash and are refused. */
 export function parseOptions(args: string[], letters: string, unsupported = '') {

@@ -5,7 +5,7 @@ import { assignArray, assignText } from '../interpreter/assign.ts';
 import { expander } from '../interpreter/execute.ts';
 import { arithmetic, expandToString, wordFrom } from '../interpreter/expand.ts';
 import { declarationOf, doubleQuoted } from '../interpreter/quoting.ts';
-import { Reference, splitSubscript } from '../interpreter/state.ts';
+import { Reference, splitSubscript } from '../interpreter/values.ts';
 import { checkName, parseOptions, report } from './arguments.ts';
 
 const assignment = /^(?<target>\w+(?:\[.*?\])?)(?<append>\+)?=(?<value>.*)$/s;

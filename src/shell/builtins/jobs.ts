@@ -9,8 +9,9 @@ import { BuiltinError, type CommandContext, ControlFlow, err, out, type ShellCom
 import { errorSource } from '../interpreter/call-stack.ts';
 import { runTrap } from '../interpreter/exit.ts';
 import { abortLine } from '../interpreter/limits.ts';
+import type { Job } from '../interpreter/machine.ts';
 import { shellPid } from '../interpreter/special-variables.ts';
-import type { Job, State } from '../interpreter/state.ts';
+import type { State } from '../interpreter/state.ts';
 
 /** The first job's PID. $$ is one less. */
 const firstPid = 4243;

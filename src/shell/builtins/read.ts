@@ -5,7 +5,7 @@ import { BufferLimit } from '../../base/lib/buffer-limit.ts';
 import { BuiltinError, type CommandContext, err, type ShellCommand } from '../command.ts';
 import { assignArray } from '../interpreter/assign.ts';
 import { wordsOf } from '../interpreter/field-splitting.ts';
-import type { ArrayEntries } from '../interpreter/state.ts';
+import type { ArrayEntries } from '../interpreter/values.ts';
 import { checkName, parseOptions } from './arguments.ts';
 
 const trailingUnescapedBackslash = /(^|[^\\])(\\\\)*\\$/;

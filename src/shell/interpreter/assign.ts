@@ -4,7 +4,8 @@ import type { ArrayValue, Assignment } from 'unbash';
 import { type Expander, expandAssigned, expandToString, expandWords, wordFrom } from './expand.ts';
 import { checkLength, checkWordCount } from './limits.ts';
 import { quotedIfNeeded } from './quoting.ts';
-import { type ArrayEntries, copyAsArray, indexIn, type State } from './state.ts';
+import type { State } from './state.ts';
+import { type ArrayEntries, copyAsArray, indexIn } from './values.ts';
 
 export async function expandArray({ elements }: ArrayValue, by: Expander): Promise<ArrayEntries> {
   const entries: ArrayEntries = [];

@@ -12,8 +12,8 @@ import { type Expander, expandToString, patternOf, regexOf } from './expand.ts';
 import type { Option } from './options.ts';
 import { matches } from './pattern.ts';
 import { maxSource, search } from './regex.ts';
-import { Reference, splitSubscript } from './state.ts';
 import { Input } from './streams.ts';
+import { Reference, splitSubscript } from './values.ts';
 
 const integer = /^\s*[-+]?\d{1,30}\s*$/;
 

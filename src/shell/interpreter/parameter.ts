@@ -8,7 +8,8 @@ import type { Piece } from './field-splitting.ts';
 import { checkLength } from './limits.ts';
 import { Pattern } from './pattern.ts';
 import { declarationOf, singleQuoted } from './quoting.ts';
-import { Reference, type State, splitSubscript } from './state.ts';
+import type { State } from './state.ts';
+import { Reference, splitSubscript } from './values.ts';
 
 /** Expands the words inside the braces. */
 interface Operands {

@@ -1,6 +1,7 @@
 // Quotes text for reuse as shell input, in each of bash's styles.
 
-import { Reference, type State } from './state.ts';
+import type { State } from './state.ts';
+import { Reference } from './values.ts';
 
 const named: Record<string, string> = { '\n': 'n', '\t': 't', '\r': 'r', '\x1b': 'E', "'": "'", '\\': '\\' };
 /** Control characters, raw bytes, and the characters that the prompt normalizes. */

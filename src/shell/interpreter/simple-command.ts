@@ -7,7 +7,7 @@ import { type Expander, expandAssigned, expandText, expandToString, expandWords 
 import { checkWordCount } from './limits.ts';
 import { quotedIfNeeded } from './quoting.ts';
 import { type Redirected, redirect } from './redirect.ts';
-import type { ArrayEntries } from './state.ts';
+import type { ArrayEntries } from './values.ts';
 
 export async function trace(text: string, run: CommandContext, by: Expander): Promise<void> {
   const { options } = run.state;

@@ -3,7 +3,8 @@
 import { callStack, lineOf } from './call-stack.ts';
 import { commandText } from './command-text.ts';
 import { optionLetters } from './options.ts';
-import type { State, Value } from './state.ts';
+import type { State } from './state.ts';
+import type { Value } from './values.ts';
 
 export const shellPid = '4242';
 const uid = ({ host }: State) => (host ? '0' : '1000');

@@ -3,68 +3,20 @@
 import type { CommandNode, Function as FunctionNode } from 'unbash';
 import { home } from '../../base/files/path.ts';
 import { ExpansionError } from '../command.ts';
-import type { FailedCommands } from '../commands/why/failed-commands.ts';
 import { evaluate } from './arithmetic.ts';
 import { inHashOrder } from './hash-order.ts';
+import { createMachine, type Machine } from './machine.ts';
 import { Account, entryBytes, MeteredMap, sizeOf } from './memory.ts';
 import { defaultOptions } from './options.ts';
 import { specialVariables } from './special-variables.ts';
-import type { Input, Output } from './streams.ts';
-
-/** A command that runs in the background (jobs.ts). */
-export interface Job {
-  number: number;
-  pid: number;
-  text: string;
-  /** Resolves with the exit code. */
-  done: Promise<number>;
-  code: number | undefined;
-  killed: boolean;
-  stop(): void;
-}
-
-/** A string, a possibly sparse indexed array, or an associative array. */
-export type Value = string | string[] | Map<string, string>;
-
-/** Another name for a variable, or for an array element: `declare -n`. */
-export class Reference {
-  readonly to: string;
-  constructor(to: string) {
-    this.to = to;
-  }
-  toString(): string {
-    return this.to;
-  }
-}
-
-export type ArrayEntries = [key: string | undefined, value: string][];
+import type { Input } from './streams.ts';
+import { copyAsArray, indexIn, Reference, splitSubscript, type Value } from './values.ts';
 
 export interface ShellFunction {
   body: FunctionNode['body'];
   /** The script that defined it. */
   source: string | undefined;
   file: string | undefined;
-}
-
-/** Splits "a[1]" into name and subscript. */
-export function splitSubscript(text: string): [name: string, index: string | undefined] {
-  const [, name = text, index] = /^(\w+)\[(.+)\]$/s.exec(text) ?? [];
-  return [name, index];
-}
-
-const maxArrayLength = 2 ** 32 - 1;
-
-/** A negative subscript counts from the end. */
-export function indexIn(list: string[], name: string, key: string): number {
-  const index = Number(key) + (Number(key) < 0 ? list.length : 0);
-  if (index < 0 || index >= maxArrayLength) throw new ExpansionError(`${name}[${key}]: bad array subscript`);
-  return index;
-}
-
-/** A new indexed array with a variable's elements. A scalar becomes element 0. */
-export function copyAsArray(value: string | string[] | undefined): string[] {
-  if (value === undefined) return [];
-  return Array.isArray(value) ? value.slice() : [value];
 }
 
 const maxReferenceDepth = 8;
@@ -128,51 +80,11 @@ export class State {
   codes: number[] = [];
   /** Restores what each local variable shadows. Undefined outside functions. */
   locals: Map<string, () => void> | undefined;
-  /** Machine-wide state, which subshells share. */
-  readonly machine: {
-    jobs: Job[];
-    accounts: Set<Account>;
-    /** The exit code of every job started so far, in order of process ID. */
-    exits: Promise<number>[];
-    commands: number;
-    /** Set while commands yield to the event loop. */
-    pause?: Promise<void> | undefined;
-    seed: number;
-    /** The files of <(...). */
-    passing: Map<string, Uint8Array<ArrayBuffer>>;
-    /** The number of process substitutions so far. */
-    passed: number;
-    /** The terminal's clock, in milliseconds. */
-    now(): number;
-    /** Flushes the buffered output of `exec > FILE`, because the next command may read it. */
-    unsaved: Set<() => Promise<void>>;
-    /** Files of >(...), which are written to. */
-    sinks: Map<string, { write: Output; end(): Promise<void> }>;
-    /** Functions that close a coprocess's input, by file descriptor. */
-    closers: Map<number, () => void>;
-    /** See program-files.ts. */
-    programPaths: Set<string>;
-    failedCommands: FailedCommands;
-  };
+  readonly machine: Machine;
+  /** When SECONDS was 0, on the machine's clock. */
   started: number;
 
-  constructor(
-    machine: State['machine'] = {
-      jobs: [],
-      accounts: new Set(),
-      exits: [],
-      commands: 0,
-      seed: 1,
-      passing: new Map(),
-      passed: 0,
-      now: () => 0,
-      unsaved: new Set(),
-      sinks: new Map(),
-      closers: new Map(),
-      programPaths: new Set(),
-      failedCommands: {},
-    },
-  ) {
+  constructor(machine = createMachine()) {
     this.machine = machine;
     this.account = new Account(machine.accounts);
     this.variables = new MeteredMap(this.account, 'variable');
