@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { unwrap, visitorHeader, wrap } from '../../kubernetes/api/endpoints/visitor.ts';
-import type { RoutingContext } from '../../shell/commands/curl/routing.ts';
+import type { RoutingContext } from '../../shell/commands/curl/route.ts';
 import { Browser, type PageRequest } from './browser.ts';
 import { interceptNavigation } from './navigation.ts';
 import { siteOf } from './sites.ts';

@@ -1,7 +1,7 @@
 // Recognises a page's requests for addresses that exist only inside a cluster.
 
 import type { PageMistake } from '../../explain/cluster-reader.ts';
-import type { Route } from '../../shell/commands/curl/routing.ts';
+import type { Route } from '../../shell/commands/curl/route.ts';
 
 const maxUrlLength = 200;
 

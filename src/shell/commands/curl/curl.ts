@@ -32,7 +32,8 @@ import { whyNotListening } from './not-listening.ts';
 import { type CommandLine, curlFlags, curlUsage, type Request, readCommandLine, requestsOf } from './options.ts';
 import { overridden, portOf } from './overrides.ts';
 import { cookiesOf, multipart, redirectOf, sendRequest } from './request.ts';
-import { addProxyCredentials, type Route, routeTo } from './routing.ts';
+import { addProxyCredentials, type Route } from './route.ts';
+import { routeTo } from './routing.ts';
 
 const exitCodes = {
   usage: 2,

@@ -10,7 +10,7 @@ import { filesIn } from '../../filesystem.ts';
 import { type BufferedRequest, connectSecurely, sendOver } from './connection.ts';
 import { CurlError, handshakeFailure, responseFailure } from './errors.ts';
 import type { Request } from './options.ts';
-import type { Peer, SocketRoute } from './routing.ts';
+import type { Peer, SocketRoute } from './route.ts';
 
 const exitCodes = { badClientCertificate: 58, badCaFile: 77 };
 /** The brackets of an IPv6 address, or the trailing dot of a name. */

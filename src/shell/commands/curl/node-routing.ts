@@ -20,7 +20,8 @@ import { connectFailure } from './errors.ts';
 import { Lookups } from './lookups.ts';
 import { nodeAt, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
-import { isLoopback, isNodePort, openedAt, type Route } from './routing.ts';
+import type { Route } from './route.ts';
+import { isLoopback, isNodePort, openedAt } from './routing.ts';
 
 const ports = { etcd: 2379, kubeletHealth: 10248, proxyHealth: 10256 };
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { slowStartCondition } from '../../../kubernetes/api/slow-start.ts';
 import { whyNotListening } from './not-listening.ts';
-import type { Route, RoutingContext } from './routing.ts';
+import type { Route, RoutingContext } from './route.ts';
 
 const pod = (name: string, app: string, isSlow: 'True' | 'False') => ({
   metadata: { namespace: 'shop', name, labels: { app } },

@@ -6,7 +6,7 @@ import type { Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { matches } from '../../../kubernetes/api/selection/requirement.ts';
 import { isStartingSlowly } from '../../../kubernetes/api/slow-start.ts';
 import { mayHaveContainers } from './node-network.ts';
-import type { Peer, Route, RoutingContext } from './routing.ts';
+import type { Peer, Route, RoutingContext } from './route.ts';
 
 /** Uses only the page's watched lists, so it needs no API server. */
 function podsBehind({ kind, namespace, name }: Peer, { watchedList }: RoutingContext): Pod[] {

@@ -2,90 +2,26 @@
 // port or the internet. Workloads are reached through a node's network or, on hollow nodes, the API server's proxy.
 
 import { loadModule } from '../../../base/env/load-module.ts';
-import type { SocketAddress } from '../../../base/lib/socket.ts';
 import { wildcardDnsAddress } from '../../../base/lib/wildcard-dns.ts';
 import type { ClusterConfig } from '../../../cluster/config/config.ts';
 import { advertiseAddress } from '../../../cluster/config/pki.ts';
 import { afterTlsPort } from '../../../kubernetes/api/endpoints/visitor.ts';
-import type {
-  EndpointSlice,
-  Ingress,
-  IngressBackend,
-  Node,
-  Pod,
-  Service,
-} from '../../../kubernetes/api/generated/types.ts';
+import type { EndpointSlice, Ingress, Node, Pod, Service } from '../../../kubernetes/api/generated/types.ts';
 import { isEmulatedNode, isHollowNode } from '../../../kubernetes/api/helpers/emulated-node.ts';
 import { isReady } from '../../../kubernetes/api/helpers/readiness.ts';
 import { serviceOnLocalhost } from '../../../kubernetes/api/localhost-service.ts';
 import { containsCidr } from '../../../kubernetes/api/util/ip.ts';
 import type { ContainerPort, LocalPort } from '../../../tools/kubectl/io.ts';
 import { hostPublishers, ingressController } from '../../addons/registry.ts';
-import type { ShellIo } from '../../command.ts';
-import type { Connect } from './connection.ts';
 import { CurlError, connectFailure, emptyReply, resetFailure, resolveFailure } from './errors.ts';
+import { findIngressBackend, matchesRuleHost } from './ingress-rules.ts';
 import { Lookups } from './lookups.ts';
 import { dialFrom, mayHaveContainers, nodeAt, nodesOf, waitForKubeProxy } from './node-network.ts';
 import { portOf } from './overrides.ts';
 import { findHost, type List, listerOf, publishedHosts } from './published-hosts.ts';
 import { publishedPorts } from './published-ports.ts';
-
-export type RoutingContext = Pick<ShellIo, 'fetch' | 'config' | 'ports' | 'clock' | 'cluster' | 'node' | 'watchedList'>;
-
-export interface SocketRoute {
-  /** Rejects with curl's error. */
-  connect: Connect;
-  /** For https: a port that serves the same without TLS, which the preview uses. */
-  connectPlain?: Connect | undefined;
-  name: string;
-  /** Whether the peer is an API server. */
-  direct?: boolean;
-}
-
-/** The object that a route leads to. Without `via`, the one that should have given the host an address. */
-export interface Peer {
-  kind: string;
-  namespace: string | undefined;
-  name: string;
-  port?: number;
-  via?: 'port-forward' | 'nodePort' | 'loadBalancer' | 'clusterIP' | 'podIP' | 'ingress' | 'backend';
-}
-
-export type Route = ResolvedRoute & {
-  peer?: Peer;
-  /** Set instead of `peer` for a container of `docker run`. */
-  container?: ContainerPort;
-  /** Set if nothing serves this port of localhost. */
-  unusedPort?: number;
-  /** Set if the URL names a published port of localhost: the address that it forwards to. */
-  forwardedTo?: SocketAddress;
-};
-
-type ResolvedRoute =
-  | SocketRoute
-  /**
-   * An API server path. `direct`: the API server itself was addressed. `proxied`: the credentials that `kubectl proxy`
-   * adds.
-   */
-  | {
-      path: string;
-      direct?: boolean;
-      proxied?: Record<string, string>;
-      name: string;
-      /** For https: the proxy path of the port that speaks TLS. If `path` differs, it serves the same without TLS. */
-      tlsPath?: string;
-    }
-  | { outside: true }
-  /**
-   * `isUnmatched`: no Ingress rule matches, to which the controller would respond with 404. `isClusterName`: only
-   * cluster DNS could resolve the host.
-   */
-  | { problem: CurlError; isUnmatched?: true; isClusterName?: boolean };
-
-/** `kubectl proxy` acts as the user who started it, unless the request has such a header itself. */
-export function addProxyCredentials(headers: Headers, credentials: Record<string, string> = {}): void {
-  for (const [name, value] of Object.entries(credentials)) if (!headers.has(name)) headers.set(name, value);
-}
+import type { Peer, Route, RoutingContext } from './route.ts';
+import { routeUnservedHost } from './unserved-host.ts';
 
 const exitCodes = { httpError: 22, timeout: 28 };
 const apiServerName = /^(kubernetes(\.default(\.svc(\.cluster\.local)?)?)?|kube-apiserver)$/;
@@ -128,43 +64,11 @@ const withoutAddress = (
 /** Only our own API server's proxy carries raw connections and the Host header. */
 const isOwnNode = (node: Node) => isEmulatedNode(node) || isHollowNode(node);
 
-const matchesRuleHost = (wanted: string, host: string) => wanted === host || wanted === host.replace(/^[^.]+/, '*');
-
-function matchesRulePath(rulePath: string, isExact: boolean, path: string): boolean {
-  if (isExact) return path === rulePath;
-  const prefix = rulePath.replace(/\/+$/, '');
-  return path === prefix || path.startsWith(`${prefix}/`);
-}
-
 const controllerLabels = { 'app.kubernetes.io/name': ingressController, 'app.kubernetes.io/component': 'controller' };
 const isController = (labels: Record<string, string> = {}) =>
   Object.entries(controllerLabels).every(([key, value]) => labels[key] === value);
 /** An Ingress has its address as soon as nginx routes it, which may be before the pod's first probe. */
 const isRunning = ({ metadata, status }: Pod) => status?.phase === 'Running' && !metadata.deletionTimestamp;
-
-/**
- * The first Ingress rule matching this host and path: exact paths first, then the longest. For real clusters, whose
- * proxy would not pass the host to the controller.
- */
-function findIngressBackend(ingresses: readonly Ingress[], host: string, path: string) {
-  const candidates: { ingress: Ingress; service: IngressBackend['service']; weight: number }[] = [];
-  for (const ingress of ingresses) {
-    for (const rule of ingress.spec?.rules ?? []) {
-      if (rule.host && !matchesRuleHost(rule.host, host)) continue;
-      for (const entry of rule.http?.paths ?? []) {
-        const isExact = entry.pathType === 'Exact';
-        if (!matchesRulePath(entry.path ?? '/', isExact, path)) continue;
-        const hostBonus = rule.host ? 1e6 : 0;
-        const exactBonus = isExact ? 1e5 : 0;
-        const weight = hostBonus + exactBonus + (entry.path ?? '').length;
-        candidates.push({ ingress, service: entry.backend.service, weight });
-      }
-    }
-    const fallback = ingress.spec?.defaultBackend;
-    if (fallback) candidates.push({ ingress, service: fallback.service, weight: -1 });
-  }
-  return candidates.sort((a, b) => b.weight - a.weight)[0];
-}
 
 /** The terminal is an external client: with externalTrafficPolicy: Local, a node without an endpoint drops it. */
 async function droppedAt(node: Node, { metadata }: Service, list: List): Promise<Route | undefined> {
@@ -216,7 +120,7 @@ const hasDockerNodes = ({ nodes }: ClusterConfig) => nodes.some(({ runtime }) =>
 async function routeInCluster(url: URL, host: string, io: RoutingContext): Promise<Route> {
   const { name, address, port } = targetOf(url);
   const pathAndQuery = url.pathname + url.search;
-  // A proxy path names only the https scheme.
+  // In a proxy path, http is the default and has no prefix.
   const scheme = url.protocol === 'https:' ? 'https:' : '';
   const api = { path: pathAndQuery, direct: true, name: `${name} port ${port}` };
   const isInKubeconfig = io.config.value.clusters.some(
@@ -240,7 +144,7 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
     opened && !scheme ? [] : list<Node>('/api/v1/nodes'),
     opened ? [] : list<Ingress>('/apis/networking.k8s.io/v1/ingresses'),
   ]);
-  // Nothing in its Node object tells a Docker node from a node of a real cluster.
+  // A Docker node's Node object looks like that of a real cluster, so the configuration decides.
   const onDocker = io.cluster !== undefined && hasDockerNodes(io.cluster.config);
   const isOwnCluster = onDocker || nodes.some(isOwnNode);
 
@@ -301,7 +205,7 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
   };
 
   const toController = async (): Promise<Route> => {
-    // The page watches only the whole list.
+    // Lookups use the page's watch, which exists only for the list of all pods.
     const selector = lookups ? '' : `?labelSelector=app.kubernetes.io%2Fname%3D${ingressController}`;
     const pod = (await list<Pod>(`/api/v1/pods${selector}`)).find(
       (each) => isController(each.metadata.labels) && isRunning(each),
@@ -402,26 +306,4 @@ async function routeInCluster(url: URL, host: string, io: RoutingContext): Promi
     }
   }
   return routeUnservedHost(url, name, isIp, services);
-}
-
-/** A host that nothing in the cluster serves is on the internet, unless public DNS could not resolve it. */
-function routeUnservedHost(url: URL, name: string, isIp: boolean, services: readonly Service[]): Route {
-  const labels = name.split('.');
-  const [serviceName, namespace] = labels;
-  const namesService = services.some(
-    ({ metadata }) => metadata.name === serviceName && (!namespace || metadata.namespace === namespace),
-  );
-  const isShortName = labels.length === 1 || (namesService && labels.length === 2);
-  const isWildcardDns = /\.(sslip|nip)\.io\.?$/.test(name);
-  const hasClusterDomain = /\.(svc|cluster\.local)(\.|$)/.test(`${name}.`);
-  if (isShortName || hasClusterDomain || (isWildcardDns && !isIp)) {
-    const hint = namesService
-      ? `Service names resolve only inside pods. Connect from a pod (kubectl run -it --rm client --image=busybox -- wget -qO- ${url.href}), or use kubectl port-forward.`
-      : undefined;
-    return { problem: resolveFailure(name, hint), isClusterName: namesService || !isWildcardDns };
-  }
-  // Tutorials use these reserved names for routes, so a CORS error from the internet would mislead.
-  if (/\.example\.(com|net|org)$/.test(name))
-    return { problem: resolveFailure(name, 'No Ingress or route in the cluster serves this host.') };
-  return { outside: true };
 }

@@ -5,7 +5,8 @@ import type { KubectlIo } from '../../../tools/kubectl/io.ts';
 import { type Connect, connectSecurely, connectTo } from '../curl/connection.ts';
 import { CurlError } from '../curl/errors.ts';
 import { portOf } from '../curl/overrides.ts';
-import { type RoutingContext, routeTo } from '../curl/routing.ts';
+import type { RoutingContext } from '../curl/route.ts';
+import { routeTo } from '../curl/routing.ts';
 
 /** A route may name a pod, which can be replaced during a run. */
 const routeLifetimeMs = 5000;

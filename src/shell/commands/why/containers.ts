@@ -18,7 +18,7 @@ import type { Service } from '../../../kubernetes/api/generated/types.ts';
 import type { ContainerRecord } from '../../../nodes/dockerd/api.ts';
 import { isOneOff, labelOf, serviceOf } from '../../../tools/compose/labels.ts';
 import type { CommandContext } from '../../command.ts';
-import type { Route } from '../curl/routing.ts';
+import type { Route } from '../curl/route.ts';
 import { type LiveDockerReader, liveDockerReader, type ProjectLocation } from './docker-reader.ts';
 import { type FailedCommand, programOf } from './failed-commands.ts';
 import { liveReader } from './reader.ts';

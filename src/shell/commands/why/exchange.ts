@@ -13,7 +13,7 @@ import { methodOf, urlOf } from '../curl/curl.ts';
 import { CurlError } from '../curl/errors.ts';
 import type { Request } from '../curl/options.ts';
 import { overridden, portOf } from '../curl/overrides.ts';
-import type { Route } from '../curl/routing.ts';
+import type { Route } from '../curl/route.ts';
 
 /** `route` is set for a request from the terminal. */
 export type RoutedExchange = Exchange & { route?: Route | undefined };

@@ -12,7 +12,8 @@ import { type Attempt, send, startOfBody } from '../curl/curl.ts';
 import type { Request } from '../curl/options.ts';
 import { listerOf, publishedHosts } from '../curl/published-hosts.ts';
 import { describePublishedPort, publishedPorts } from '../curl/published-ports.ts';
-import { isLoopback, type Peer, type Route } from '../curl/routing.ts';
+import type { Peer, Route } from '../curl/route.ts';
+import { isLoopback } from '../curl/routing.ts';
 import { exchangeOf, failureOf, pausedNote, type RoutedExchange, timeoutError, timeoutSeconds } from './exchange.ts';
 import { kubectlJson, quietly } from './kubectl.ts';
 
