@@ -9,11 +9,11 @@ import {
   maxRedirects,
   redirectTarget,
 } from '../../../explain/request/model.ts';
-import { methodOf, urlOf } from '../curl/curl.ts';
 import { CurlError } from '../curl/errors.ts';
 import type { Request } from '../curl/options.ts';
 import { overridden, portOf } from '../curl/overrides.ts';
 import type { Route } from '../curl/route.ts';
+import { methodOf, urlOf } from '../curl/send.ts';
 
 /** `route` is set for a request from the terminal. */
 export type RoutedExchange = Exchange & { route?: Route | undefined };

@@ -7,8 +7,8 @@ import type { ApiResponse, OutputSource } from '../../../tools/kubectl/io.ts';
 import { appendToTail, type CommandContext, type ShellIo } from '../../command.ts';
 import { sizeOf } from '../../interpreter/memory.ts';
 import type { State } from '../../interpreter/state.ts';
-import type { Attempt } from '../curl/curl.ts';
 import type { Request } from '../curl/options.ts';
+import type { Attempt } from '../curl/send.ts';
 
 /** What a command knows about its own failure. With one, it has failed even if it exits with 0. */
 export type FailureDetail =

@@ -8,12 +8,12 @@ import type { Exchange, Step } from '../../../explain/request/model.ts';
 import type { Ingress, Service } from '../../../kubernetes/api/generated/types.ts';
 import { chunksOf } from '../../../tools/kubectl/rest/client.ts';
 import type { CommandContext } from '../../command.ts';
-import { type Attempt, send, startOfBody } from '../curl/curl.ts';
 import type { Request } from '../curl/options.ts';
 import { listerOf, publishedHosts } from '../curl/published-hosts.ts';
 import { describePublishedPort, publishedPorts } from '../curl/published-ports.ts';
 import type { Peer, Route } from '../curl/route.ts';
 import { isLoopback } from '../curl/routing.ts';
+import { type Attempt, send, startOfBody } from '../curl/send.ts';
 import { exchangeOf, failureOf, pausedNote, type RoutedExchange, timeoutError, timeoutSeconds } from './exchange.ts';
 import { kubectlJson, quietly } from './kubectl.ts';
 
