@@ -153,9 +153,9 @@ async function run(context: CommandContext): Promise<number> {
     return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
-      subjects: targets.map((target) => ({ ...target, name: target.object.metadata.name ?? '' })),
-      skipped: ({ object }) => print(object, 'skipped'),
-      async take({ resource, namespace }, object) {
+      targets: targets.map((target) => ({ ...target, name: target.object.metadata.name ?? '' })),
+      onUnchanged: ({ object }) => print(object, 'skipped'),
+      async submit({ resource, namespace }, object) {
         const body = flags.bool('save-config') ? modifiedConfiguration(object).object : object;
         const options = { dryRun, fieldManager: flags.string('field-manager'), validation: fieldValidation(flags) };
         print(dryRun === 'client' ? body : await createObject(kube, resource, namespace, body, options), 'created');

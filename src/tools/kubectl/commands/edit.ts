@@ -48,14 +48,14 @@ export const command: Command = {
     throwAll(errors);
     if (infos.length === 0) throw new CliError('edit cancelled, no objects found');
     const print = await resultPrinter(kube, flags);
-    const subjects = infos.map((info) => ({ ...info, object: withoutManagedFields(info.object, flags) }));
+    const targets = infos.map((info) => ({ ...info, object: withoutManagedFields(info.object, flags) }));
     return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
-      subjects,
-      skipped: ({ object }) => print(object, 'skipped'),
-      async take(subject, edited) {
-        const schema = await patchSchemaOf(kube.io, kube.client, subject.resource);
+      targets,
+      onUnchanged: ({ object }) => print(object, 'skipped'),
+      async submit(target, edited) {
+        const schema = await patchSchemaOf(kube.io, kube.client, target.resource);
         if (flags.bool('save-config')) {
           const { modifiedConfiguration } = await loadModule(() => import('../apply/client-side.ts'));
           edited.metadata.annotations = {
@@ -63,10 +63,10 @@ export const command: Command = {
             [lastApplied]: modifiedConfiguration(edited).text,
           };
         }
-        const [before, after] = [asJson(subject.object) as never, asJson(edited) as never];
+        const [before, after] = [asJson(target.object) as never, asJson(edited) as never];
         const patch = schema ? twoWayStrategicPatch(before, after, schema) : twoWayMergePatch(before, after);
         if (flags.bool('output-patch')) kube.out(`Patch: ${JSON.stringify(patch)}\n`);
-        const patched = await patchObject(kube, subject, schema ? patchTypes.strategic : patchTypes.merge, patch, {
+        const patched = await patchObject(kube, target, schema ? patchTypes.strategic : patchTypes.merge, patch, {
           fieldManager: flags.string('field-manager'),
           validation: fieldValidation(flags),
           subresource: flags.string('subresource'),

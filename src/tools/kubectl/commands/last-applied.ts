@@ -131,24 +131,24 @@ export const editLastApplied: Command = {
     });
     throwAll(errors);
     const print = await resultPrinter(kube, new Flags([text('output', '')]));
-    const subjects = infos.flatMap((info) => {
+    const targets = infos.flatMap((info) => {
       const annotation = info.object.metadata.annotations?.[lastApplied];
       return annotation ? [{ ...info, object: JSON.parse(annotation) as KubeObject }] : [];
     });
-    if (subjects.length === 0)
+    if (targets.length === 0)
       throw new CliError(
         'no last-applied-configuration annotation found on resources, to create the annotation, use command `kubectl apply set-last-applied --create-annotation`',
       );
     return await runEditSession(context, {
       header,
       json: outputOf(flags).format === 'json',
-      subjects,
-      skipped: ({ object }) => print(object, 'skipped'),
-      async take(subject, edited) {
+      targets,
+      onUnchanged: ({ object }) => print(object, 'skipped'),
+      async submit(target, edited) {
         const patch = { metadata: { annotations: { [lastApplied]: modifiedConfiguration(edited).text } } };
         const fieldManager = flags.string('field-manager');
         print(
-          await patchObject(kube, subject, patchTypes.merge, patch, {
+          await patchObject(kube, target, patchTypes.merge, patch, {
             fieldManager,
             validation: fieldValidation(flags),
           }),

@@ -1,6 +1,8 @@
-// An editor session of `kubectl edit` or `apply edit-last-applied`. Several objects open as one List and are submitted
-// individually. Rejected edits reopen with the errors at the top.
-// Invariant: rejected edits are saved to a file, whose name is printed.
+// The editor loop of `kubectl edit`, `create --edit` and `apply edit-last-applied`.
+//
+// The objects open as one text (several as a List), and each changed object is submitted on its own. If one is invalid,
+// the editor reopens with the errors as comments at the top. Any other error ends the session.
+// Invariant: if the session fails, the edited text is saved to a file, whose name is printed.
 
 import { CliError } from '../../../base/command/errors.ts';
 import { bool } from '../../../base/command/flags.ts';
@@ -18,22 +20,30 @@ import { groupResource, type Resource } from '../rest/discovery.ts';
 /** Bounds the random number in the name of a saved copy. */
 const randomSuffixLimit = 1e9;
 
-export interface Subject {
+type Kube = CommandContext['kube'];
+
+interface EditTarget {
   resource: Resource;
   name: string;
-  /** The object to edit. */
+  /** The object to edit. The session replaces it with each version that is accepted. */
   object: KubeObject;
 }
 
-export interface EditSession<S extends Subject> {
+export interface EditSession<Target extends EditTarget> {
   /** Comment lines on top. */
   header: string;
   json: boolean;
-  subjects: S[];
+  targets: Target[];
   /** Submits an edited object. Throws if the server rejects it. */
-  take(subject: S, edited: KubeObject): Promise<void>;
-  /** Called for subjects that were not changed while others were. */
-  skipped(subject: S): void;
+  submit(target: Target, edited: KubeObject): Promise<void>;
+  /** Called for a target that was not changed, although the text was. */
+  onUnchanged(target: Target): void;
+}
+
+interface Failure {
+  stderr: string;
+  /** The error as comment lines for the reopened editor. Absent if editing again cannot fix it. */
+  comment?: string;
 }
 
 export const header = `# Please edit the object below. Lines beginning with a '#' will be ignored,
@@ -63,60 +73,117 @@ function objectsOf(text: string, name: string): KubeObject[] {
 
 const commented = (text: string): string => text.trimEnd().replaceAll('\n', '\n# ');
 
-/** Formats an error for the reopened editor's header and for stderr. */
-function formatFailure(
-  { resource, name }: Subject,
-  error: unknown,
-): { reason: string; stderr: string; canReopen: boolean } {
+function describeFailure({ resource, name }: EditTarget, error: unknown): Failure {
   const what = `${groupResource(resource)} ${JSON.stringify(name)}`;
-  if (isNotFound(error))
-    return { reason: '', stderr: `error: ${what} could not be found on the server\n`, canReopen: false };
+  if (isNotFound(error)) return { stderr: `error: ${what} could not be found on the server\n` };
   if (error instanceof StatusError && error.reason !== 'Invalid')
-    return { reason: '', stderr: `error: ${what} could not be patched: ${error.message}\n`, canReopen: false };
+    return { stderr: `error: ${what} could not be patched: ${error.message}\n` };
   const causes = error instanceof StatusError ? (error.status.details?.causes ?? []) : [];
   const lines =
     causes.length > 0
       ? causes.map((cause) => `${cause.field ?? ''}: ${cause.message ?? ''}`)
       : [messageOf(error).replace(/^error: /, '')];
-  return {
-    reason: `# ${what} was not valid:\n${lines.map((line) => `# * ${commented(line)}\n`).join('')}#\n`,
-    stderr: `error: ${what} is invalid\n`,
-    canReopen: true,
-  };
+  const bullets = lines.map((line) => `# * ${commented(line)}\n`).join('');
+  return { stderr: `error: ${what} is invalid\n`, comment: `# ${what} was not valid:\n${bullets}#\n` };
+}
+
+const extensionOf = ({ json }: EditSession<EditTarget>) => (json ? 'json' : 'yaml');
+
+/** The name of the file in the editor. */
+function fileNameOf(session: EditSession<EditTarget>): string {
+  const [first, ...others] = session.targets;
+  const what = first && others.length === 0 ? `${first.resource.kind.toLowerCase()}-${first.name}` : 'several';
+  return `kubectl-edit-${what}.${extensionOf(session)}`;
+}
+
+/** Saves the user's text to a new file, and returns its path. */
+async function saveCopy(kube: Kube, session: EditSession<EditTarget>, text: string): Promise<string> {
+  const path = `/tmp/kubectl-edit-${Math.floor(systemRandom.next() * randomSuffixLimit)}.${extensionOf(session)}`;
+  await kube.io.files.write?.(path, `${text}\n`, { parents: true });
+  return path;
+}
+
+async function failWithCopy(kube: Kube, session: EditSession<EditTarget>, text: string, error: string): Promise<never> {
+  const path = await saveCopy(kube, session, text);
+  kube.err(`A copy of your changes has been stored to ${JSON.stringify(path)}\n`);
+  throw new CliError(error);
+}
+
+/** Resolves with the saved text without its comments, or with undefined if the user did not save. */
+async function openEditor(
+  { kube, flags }: CommandContext,
+  session: EditSession<EditTarget>,
+  body: string,
+  errorComments: string,
+): Promise<string | undefined> {
+  const { edit } = kube.io;
+  if (!edit) throw new CliError('unable to launch the editor: there is none in this terminal');
+  // JSON has no comments, so upstream adds the header only after an error.
+  const top = session.json && errorComments === '' ? '' : session.header;
+  const text = `${top}${errorComments}${body}`;
+  const hasWindowsLineEndings = flags.bool('windows-line-endings');
+  const saved = await edit(hasWindowsLineEndings ? text.replaceAll('\n', '\r\n') : text, fileNameOf(session));
+  return saved === undefined ? undefined : withoutComments(saved);
+}
+
+const isSameObject = (target: EditTarget, object: KubeObject): boolean =>
+  target.name === object.metadata?.name &&
+  target.object.kind === object.kind &&
+  target.object.apiVersion === object.apiVersion &&
+  target.object.metadata.namespace === object.metadata.namespace;
+
+/** Submits each changed object of `text`. Prints the failures as they occur, and returns them. */
+async function submitEdits(kube: Kube, session: EditSession<EditTarget>, text: string): Promise<Failure[]> {
+  const failures: Failure[] = [];
+  function report(target: EditTarget, error: unknown): void {
+    const failure = describeFailure(target, error);
+    kube.err(failure.stderr);
+    failures.push(failure);
+  }
+
+  let objects: KubeObject[] = [];
+  try {
+    objects = objectsOf(text, fileNameOf(session));
+  } catch (error) {
+    // A syntax error belongs to no particular object, so it is reported for the first.
+    report(session.targets[0]!, error);
+  }
+  for (const object of objects) {
+    const target = session.targets.find((each) => isSameObject(each, object));
+    if (!target) return failWithCopy(kube, session, text, 'At least one of apiVersion, kind and name was changed');
+    if (deepEqual(asJson(target.object), asJson(object))) {
+      session.onUnchanged(target);
+      continue;
+    }
+    try {
+      await session.submit(target, object);
+      // If the editor reopens for another object, this one is not submitted twice.
+      target.object = object;
+    } catch (error) {
+      report(target, error);
+    }
+  }
+  return failures;
 }
 
 /** Runs until all edits are accepted, nothing changes, or the user cancels. Resolves with the exit code. */
-export async function runEditSession<S extends Subject>(
-  { kube, flags }: CommandContext,
-  session: EditSession<S>,
+export async function runEditSession<Target extends EditTarget>(
+  context: CommandContext,
+  session: EditSession<Target>,
 ): Promise<number> {
-  const { subjects, json } = session;
-  const { edit, files } = kube.io;
-  if (!edit) throw new CliError('unable to launch the editor: there is none in this terminal');
-  const [only] = subjects;
-  const what = subjects.length === 1 && only ? `${only.resource.kind.toLowerCase()}-${only.name}` : 'several';
-  const name = `kubectl-edit-${what}.${json ? 'json' : 'yaml'}`;
-  const original = objectOrList(subjects.map(({ object }) => object));
-  const before = json ? toJson(original) : toYaml(original);
-  const keepCopy = async (text: string): Promise<string> => {
-    const path = `/tmp/kubectl-edit-${Math.floor(systemRandom.next() * randomSuffixLimit)}.${json ? 'json' : 'yaml'}`;
-    await files.write?.(path, `${text}\n`, { parents: true });
-    return path;
-  };
-  let shown = before;
-  let reasons = '';
-  for (;;) {
-    // JSON has no comments, so upstream adds the header only after an error.
-    const top = json && reasons === '' ? '' : session.header;
-    const opened = `${top}${reasons}${shown}`;
-    const windows = flags.bool('windows-line-endings');
-    const saved = await edit(windows ? opened.replaceAll('\n', '\r\n') : opened, name);
-    const text = saved === undefined ? undefined : withoutComments(saved);
-    if (reasons !== '' && (text === undefined || text === withoutComments(shown))) {
-      kube.err(`A copy of your changes has been stored to ${JSON.stringify(await keepCopy(withoutComments(shown)))}\n`);
-      throw new CliError('Edit cancelled, no valid changes were saved.');
-    }
-    if (text === undefined || text === withoutComments(before)) {
+  const { kube } = context;
+  const document = objectOrList(session.targets.map(({ object }) => object));
+  const original = session.json ? toJson(document) : toYaml(document);
+  /** The previous attempt, if it was invalid. */
+  let rejected: { text: string; errorComments: string } | undefined;
+  while (true) {
+    const body = rejected ? `${rejected.text}\n` : original;
+    const text = await openEditor(context, session, body, rejected?.errorComments ?? '');
+
+    // Leaving a rejected text as it is means giving up.
+    if (rejected && (text === undefined || text === withoutComments(body)))
+      return failWithCopy(kube, session, withoutComments(body), 'Edit cancelled, no valid changes were saved.');
+    if (text === undefined || text === withoutComments(original)) {
       kube.err('Edit cancelled, no changes made.\n');
       return 0;
     }
@@ -124,48 +191,15 @@ export async function runEditSession<S extends Subject>(
       kube.err('Edit cancelled, saved file was empty.\n');
       return 0;
     }
-    shown = `${text}\n`;
-    reasons = '';
-    let edited: KubeObject[];
-    try {
-      edited = objectsOf(text, name);
-    } catch (error) {
-      const { reason, stderr } = formatFailure(subjects[0]!, error);
-      reasons = reason;
-      kube.err(stderr);
-      continue;
-    }
-    let hasFatalError = false;
-    for (const object of edited) {
-      const subject = subjects.find(
-        (each) =>
-          each.name === object.metadata?.name &&
-          each.object.kind === object.kind &&
-          each.object.apiVersion === object.apiVersion &&
-          each.object.metadata.namespace === object.metadata.namespace,
-      );
-      if (!subject) {
-        kube.err(`A copy of your changes has been stored to ${JSON.stringify(await keepCopy(text))}\n`);
-        throw new CliError('At least one of apiVersion, kind and name was changed');
-      }
-      if (deepEqual(asJson(subject.object), asJson(object))) {
-        session.skipped(subject);
-        continue;
-      }
-      try {
-        await session.take(subject, object);
-        subject.object = object;
-      } catch (error) {
-        const { reason, stderr, canReopen } = formatFailure(subject, error);
-        kube.err(stderr);
-        reasons += reason;
-        hasFatalError ||= !canReopen;
-      }
-    }
-    if (hasFatalError) {
-      kube.err(`You can run \`kubectl replace -f ${await keepCopy(text)}\` to try this update again.\n`);
+
+    const failures = await submitEdits(kube, session, text);
+    if (failures.length === 0) return 0;
+    const canReopen = failures.every(({ comment }) => comment !== undefined);
+    if (!canReopen) {
+      const path = await saveCopy(kube, session, text);
+      kube.err(`You can run \`kubectl replace -f ${path}\` to try this update again.\n`);
       return 1;
     }
-    if (reasons === '') return 0;
+    rejected = { text, errorComments: failures.map(({ comment }) => comment).join('') };
   }
 }
