@@ -5,7 +5,7 @@ import { download, downloadCurrentJson, fetchFrom } from '../../base/env/downloa
 import { reportDownload } from '../../base/env/download-status.ts';
 import { ScaledClock } from '../../base/env/scaled-clock.ts';
 import { messageOf, wrapError } from '../../base/lib/errors.ts';
-import { downloadImageFile, downloadManifest, fileOf } from '../../nodes/machine/image.ts';
+import { downloadImageFile, downloadManifest, imageFilePath } from '../../nodes/machine/image.ts';
 import { backgroundDelayMs } from '../../nodes/machine/snapshot/deferred-pages.ts';
 import type { Cluster } from '../cluster.ts';
 import { ownSiteKey } from './site.ts';
@@ -111,11 +111,11 @@ async function keepNodeImage(base: string): Promise<() => Promise<void>> {
   const manifest = await downloadManifest(fetchFile);
   if (!manifest) throw new Error('the site has no node image');
   const { files } = manifest;
-  const wanted = Object.values(files).map((file) => address(fileOf(file)));
+  const wanted = Object.values(files).map((file) => address(imageFilePath(file)));
   const total = Object.values(files).reduce((sum, { size }) => sum + size, 0);
   let done = 0;
   for (const file of Object.values(files)) {
-    const url = address(fileOf(file));
+    const url = address(imageFilePath(file));
     if (!(await cache.match(url))) {
       const bytes = await downloadImageFile(file, fetchFile, (sum) =>
         reportDownload({ node: (done + Math.min(sum, file.size)) / total }),

@@ -1,4 +1,15 @@
 // Loads the node image that scripts/build-node-image.mjs writes to public/node: a manifest and its files.
+//
+// The image is a snapshot of a booted Linux machine. Its memory is split, so that a node can start before all of it
+// has been downloaded. `state` has the pages that every node uses. The others are the cold pages, which stay compressed
+// until the guest accesses them (snapshot/cold-pages.ts). They form one stream of bytes, served as overlapping files:
+//
+//   | index of all cold pages | pages that the first pods use | remaining pages |
+//   |------- coldIndex -------|
+//   |---------------------- coldPages ------------------------|- deferredPages -|
+//
+// The loader downloads the start of that stream: at least the index, and everything if nothing is deferred. The
+// emulator downloads the rest while the node runs (snapshot/deferred-pages.ts).
 
 import { download, downloadCurrentJson, type FetchFile } from '../../base/env/download.ts';
 import { downloadCauses, isMissing } from '../../base/env/file-response.ts';
@@ -22,12 +33,9 @@ export interface NodeImageManifest {
   kernelVersion: string;
   osImage: string;
   runtimeVersion: string;
-  /** Whether the agent installs seccomp filters. That of an older, cached image would ignore them. */
+  /** Whether the guest agent (agent.ts) installs seccomp filters. That of an older, cached image would ignore them. */
   agentSeccomp?: boolean;
-  /**
-   * Without `coldPages` the state has all pages. `deferredPages` is the continuation of `coldPages`, and `coldIndex` a
-   * copy of its start, which lists the pages of both.
-   */
+  /** Without `coldPages`, `state` has all pages. Without `coldIndex`, a node needs all of `coldPages` to start. */
   files: {
     state: ImageFile;
     coldIndex?: ImageFile;
@@ -48,8 +56,9 @@ export interface NodeImage {
   manifest: NodeImageManifest;
   /** Compressed, unless the server decompressed it. */
   state: ArrayBuffer;
+  /** The start of the stream of cold pages, or all of it. */
   coldPages?: ArrayBuffer | undefined;
-  /** The rest of `coldPages`, if it has not been downloaded. */
+  /** Where the rest of that stream is, if it has not been downloaded. */
   deferredPages?: RemoteFile | undefined;
   bios: ArrayBuffer;
   vgaBios: ArrayBuffer;
@@ -57,9 +66,11 @@ export interface NodeImage {
 }
 
 const versionHashLength = 16;
+const progressStepPercent = 5;
 
 /** The file's path on the site, versioned by its content hash. */
-export const fileOf = ({ name, sha256 }: ImageFile): string => `node/${name}?${sha256.slice(0, versionHashLength)}`;
+export const imageFilePath = ({ name, sha256 }: ImageFile): string =>
+  `node/${name}?${sha256.slice(0, versionHashLength)}`;
 
 /** Undefined if the site has no node image. Rejects if the host is unreachable or overloaded. */
 export function downloadManifest(fetchFile: FetchFile): Promise<NodeImageManifest | undefined> {
@@ -70,11 +81,12 @@ export function downloadManifest(fetchFile: FetchFile): Promise<NodeImageManifes
 
 function isIntact(file: ImageFile, bytes: Uint8Array): boolean {
   if (file.checksum !== undefined) return checksum(bytes) === file.checksum;
+  // Some servers decompress a .gz file, and the manifest has only its compressed size.
   const wasDecompressed = file.name.endsWith('.gz') && !isGzip(bytes) && bytes.length > file.size;
   return wasDecompressed || bytes.length === file.size;
 }
 
-/** Resolves with verified bytes. `onBytes` receives the number downloaded so far, and costs a copy. */
+/** Resolves with verified bytes. `onBytes` receives the number downloaded so far, at the cost of copying the body. */
 export function downloadImageFile(
   file: ImageFile,
   fetchFile: FetchFile,
@@ -85,11 +97,14 @@ export function downloadImageFile(
     if (!isIntact(file, new Uint8Array(bytes))) throw new Error(downloadCauses.mismatch);
     return bytes;
   };
-  return download((get) => get(fileOf(file)).then(read), { fetchFile }).catch(wrapError(`node/${file.name}`));
+  return download((get) => get(imageFilePath(file)).then(read), { fetchFile }).catch(wrapError(`node/${file.name}`));
 }
 
 interface LoadOptions {
-  /** Returns the URL from which the emulator will download this file later, or undefined to load it now. */
+  /**
+   * Lets the node start without a file of cold pages. Returns the URL from which the emulator will download it, or
+   * undefined to load it now, as for a file that the browser has cached.
+   */
   defer?: ((path: string) => Promise<string | undefined>) | undefined;
   onProgress?(percent: number): void;
 }
@@ -106,19 +121,16 @@ export async function loadNodeImage(
   if (!manifest) return undefined;
   const { files } = manifest;
   const deferredPages = defer && (await locateDeferredPages(manifest, defer));
-  const firstPages = deferredPages?.coldPages ? files.coldIndex : files.coldPages;
-  const track = trackProgress(onProgress);
   // Pages are not deferred if the image is cached, and a cached image needs no progress reports.
-  const get = (file: ImageFile) => downloadImageFile(file, fetchFile, deferredPages ? track(file) : undefined);
-  const [state, initial, rest, bios, vgaBios, wasm] = await Promise.all([
+  const progress = deferredPages && new DownloadProgress(onProgress);
+  const get = (file: ImageFile) => downloadImageFile(file, fetchFile, progress?.add(file));
+  const [state, coldPages, bios, vgaBios, wasm] = await Promise.all([
     get(files.state),
-    firstPages && get(firstPages),
-    files.deferredPages && !deferredPages && get(files.deferredPages),
+    downloadColdPages(manifest, deferredPages, get),
     get(files.bios),
     get(files.vgaBios),
     get(files.wasm),
   ]);
-  const coldPages = initial && rest ? concat([new Uint8Array(initial), new Uint8Array(rest)]).buffer : initial;
   return { manifest, state, coldPages, deferredPages, bios, vgaBios, wasm };
 }
 
@@ -128,32 +140,58 @@ async function locateDeferredPages(
   defer: NonNullable<LoadOptions['defer']>,
 ): Promise<RemoteFile | undefined> {
   async function locate(file: ImageFile | undefined) {
-    const url = file && (await defer(fileOf(file)));
+    const url = file && (await defer(imageFilePath(file)));
     return url ? { url, checksum: file?.checksum ?? 0 } : undefined;
   }
-  const [rest, early] = await Promise.all([locate(deferredPages), locate(coldPages)]);
-  if (!rest || !early || !coldIndex || !coldPages) return rest;
-  return { ...rest, coldPages: { ...early, from: coldIndex.size, to: coldPages.size } };
+  const [remoteDeferred, remoteCold] = await Promise.all([locate(deferredPages), locate(coldPages)]);
+  // What is loaded now must be the start of the stream, so `coldPages` can be deferred only if its continuation is.
+  if (!remoteDeferred) return undefined;
+  const startsWithIndexOnly = remoteCold && coldIndex && coldPages;
+  if (!startsWithIndexOnly) return remoteDeferred;
+  return { ...remoteDeferred, coldPages: { ...remoteCold, from: coldIndex.size, to: coldPages.size } };
 }
 
-/** Sums the progress of parallel downloads, and reports it in steps of 5%. */
-function trackProgress(onProgress: LoadOptions['onProgress']) {
-  const stepPercent = 5;
-  const steps = 100 / stepPercent;
-  let total = 0;
-  let done = 0;
-  let reported = 0;
-  return ({ size }: ImageFile) => {
-    total += size;
+/** Downloads the stream of cold pages, up to where the part that is `deferred` begins. */
+async function downloadColdPages(
+  { files: { coldIndex, coldPages, deferredPages } }: NodeImageManifest,
+  deferred: RemoteFile | undefined,
+  get: (file: ImageFile) => Promise<ArrayBuffer>,
+): Promise<ArrayBuffer | undefined> {
+  if (!coldPages) return undefined;
+  if (coldIndex && deferred?.coldPages) return get(coldIndex);
+  if (deferred || !deferredPages) return get(coldPages);
+  const parts = await Promise.all([get(coldPages), get(deferredPages)]);
+  return concat(parts.map((part) => new Uint8Array(part))).buffer;
+}
+
+/** Sums the progress of parallel downloads, and reports it in steps. */
+class DownloadProgress {
+  readonly #onProgress: LoadOptions['onProgress'];
+  #totalBytes = 0;
+  #receivedBytes = 0;
+  #lastPercent = 0;
+
+  constructor(onProgress: LoadOptions['onProgress']) {
+    this.#onProgress = onProgress;
+  }
+
+  /** Adds a file to the total. Call the result with the number of its bytes that have arrived so far. */
+  add({ size }: ImageFile): (received: number) => void {
+    this.#totalBytes += size;
     let counted = 0;
-    return (received: number) => {
-      // a server may decompress a .gz file
+    return (received) => {
+      // More than `size` arrives if the server decompresses a .gz file.
       const bytes = Math.min(received, size);
-      done += bytes - counted;
+      this.#receivedBytes += bytes - counted;
       counted = bytes;
-      const percent = stepPercent * Math.floor((steps * done) / total);
-      if (percent > reported) onProgress?.(percent);
-      reported = percent;
+      this.#report();
     };
-  };
+  }
+
+  #report(): void {
+    const steps = 100 / progressStepPercent;
+    const percent = progressStepPercent * Math.floor((steps * this.#receivedBytes) / this.#totalBytes);
+    if (percent > this.#lastPercent) this.#onProgress?.(percent);
+    this.#lastPercent = percent;
+  }
 }
