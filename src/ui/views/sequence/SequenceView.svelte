@@ -40,7 +40,7 @@
 
 {#if sequence}
   <div class="controls hstack">
-    <select class="field action" aria-label="Action" bind:value={view.choice}>
+    <select class="field action" aria-label="Action" bind:value={view.pinnedActionId}>
       <option value={0} translate="no">Latest: {listed[0]?.title}</option>
       {#each listed as { id, time, title } (id)}<option value={id} translate="no">{time} {title}</option>{/each}
       {#if view.isTrimmed}<option disabled>Older actions are no longer in the trace</option>{/if}
@@ -67,7 +67,7 @@
     <section class="text scroll fill-height" tabindex="0" aria-label="Sequence: {sequence.title}">
       <ol>
         {#each sequence.rows.slice(0, textLimit) as row (row.id)}
-          <li aria-current={row === view.current ? 'step' : undefined}><NamedText text={describeRow(row)} /></li>
+          <li aria-current={row === view.currentRow ? 'step' : undefined}><NamedText text={describeRow(row)} /></li>
         {/each}
       </ol>
       {#if sequence.rows.length > textLimit}
@@ -76,7 +76,7 @@
     </section>
   {:else}
     {#key `${view.action?.id} ${options.detail}`}
-      <Diagram {sequence} current={view.current} onselect={view.select} />
+      <Diagram {sequence} current={view.currentRow} onselect={view.select} />
     {/key}
   {/if}
   {#if sequence.filtered > 0}
