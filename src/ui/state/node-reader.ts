@@ -1,36 +1,52 @@
-// Reads logs and pod inspections for diagnoses. The page repeats its diagnoses every few seconds, and each read wakes
-// an emulated machine, so results are cached.
+// Reads what only a node knows, for the page's diagnoses of pods: a container's log, the runtime's inspection of a pod,
+// or the response of one of its ports. Each is named by its path on the API server.
+//
+// The page repeats its diagnoses every few seconds, and each read wakes an emulated machine, so results can be cached.
 
 import { sleep } from '../../base/env/clock.ts';
 import { dilatedClock } from '../../base/env/dilation/clock.ts';
 import type { KubeObject } from '../../explain/cluster-reader.ts';
+
+type Fetch = (path: string, init: RequestInit) => Promise<Response>;
 
 /** A frozen or partitioned node never responds. */
 const timeoutMs = 5000;
 const cacheMs = 15_000;
 
 export class NodeReader {
-  readonly #fetch: (path: string, init: RequestInit) => Promise<Response>;
-  readonly #cache = new Map<string, { time: number; text: Promise<string | undefined> }>();
+  readonly #fetch: Fetch;
+  readonly #cache = new Map<string, { readAt: number; text: Promise<string | undefined> }>();
 
-  constructor(fetch: (path: string, init: RequestInit) => Promise<Response>) {
+  constructor(fetch: Fetch) {
     this.#fetch = fetch;
   }
 
+  /** The response's body, or undefined if the request fails or times out. */
   read(path: string): Promise<string | undefined> {
     const abort = new AbortController();
-    const request = path.includes('#')
-      ? import('../../explain/pod-port.ts').then((port) => port.fetchForwarded(this.#fetch, path, abort.signal))
-      : this.#fetch(path, { signal: abort.signal });
-    const text = request.then((response) => (response.ok ? response.text() : undefined));
-    return Promise.race([text.catch(() => undefined), sleep(dilatedClock, timeoutMs).then(() => void abort.abort())]);
+    const text = this.#request(path, abort.signal)
+      .then((response) => (response.ok ? response.text() : undefined))
+      .catch(() => undefined);
+    // The dilated clock slows down with the cluster, so a busy computer does not cause a timeout.
+    const timeout = sleep(dilatedClock, timeoutMs).then(() => void abort.abort());
+    return Promise.race([text, timeout]);
   }
 
-  /** Any change of the pod invalidates its entries. A paused node is not read, because that would run it. */
-  async cached(path: string, pod: KubeObject, now: number, paused: boolean): Promise<string | undefined> {
-    for (const [key, { time }] of this.#cache) if (now - time > cacheMs) this.#cache.delete(key);
+  /** Like `read`, but reuses a recent result for the same version of the pod. `now` is the cluster's time. */
+  async readCached(path: string, pod: KubeObject, now: number, isPaused: boolean): Promise<string | undefined> {
+    for (const [key, { readAt }] of this.#cache) {
+      if (now - readAt > cacheMs) this.#cache.delete(key);
+    }
     const key = `${pod.metadata.resourceVersion} ${path}`;
-    if (!this.#cache.has(key) && !paused) this.#cache.set(key, { time: now, text: this.read(path) });
+    // A paused machine runs while it serves a request, so a paused cluster gets only what is cached.
+    if (!this.#cache.has(key) && !isPaused) this.#cache.set(key, { readAt: now, text: this.read(path) });
     return this.#cache.get(key)?.text;
+  }
+
+  #request(path: string, signal: AbortSignal): Promise<Response> {
+    // "…/portforward?ports=PORT#/PATH" stands for a GET of PATH on that port of the pod.
+    const isPortForward = path.includes('#');
+    if (!isPortForward) return this.#fetch(path, { signal });
+    return import('../../explain/pod-port.ts').then(({ fetchForwarded }) => fetchForwarded(this.#fetch, path, signal));
   }
 }

@@ -107,7 +107,7 @@ export class PageDiagnoses {
         if (page.connection.past) return undefined;
         return fresh
           ? this.#nodes.read(path)
-          : this.#nodes.cached(path, pod, cluster.clock.now(), page.stepping.conductor.paused);
+          : this.#nodes.readCached(path, pod, cluster.clock.now(), page.stepping.conductor.paused);
       },
       known: (kind) => {
         const list = page.lists.ofKind(kind);

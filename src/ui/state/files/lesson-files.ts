@@ -1,7 +1,10 @@
-// Puts a lesson's files into the editor. Lessons that an earlier release began in one sandbox still share it, so the
-// files of the others are stashed until they are reopened.
+// Puts a lesson's files into the editor, and records that lesson as their owner.
 //
-// Invariant: files are moved, never replaced.
+// A new lesson has a sandbox of its own. In earlier releases all lessons ran in one, and those that were begun there
+// still share it. For their sake, opening a lesson moves the files of all other lessons to the stash, a folder that the
+// editor does not list, and brings its own files back from there.
+//
+// Invariant: no file is overwritten. One that is in the way is renamed.
 
 import type { FileTree } from '../../../base/files/file-tree.ts';
 import { dirname, home, lessonStash, pathOf } from '../../../base/files/path.ts';
@@ -9,65 +12,94 @@ import { readStored, writeStored } from '../../../cluster/storage/index.ts';
 import type { EditorFiles } from './files.svelte.ts';
 import { samples } from './samples.ts';
 
+interface StartFile {
+  name: string;
+  text: string;
+}
+
 interface Options {
   /** The lesson's storage ID. */
   owner: string;
-  startFiles: readonly { name: string; text: string }[];
+  startFiles: readonly StartFile[];
+  /** The learner has already worked on the lesson in this sandbox. */
   hasProgress: boolean;
-  /** Files are shared between tabs, so a read-only tab stashes none. */
+  /** Tabs share their files, so a read-only tab leaves those of other lessons in place. It still adds this lesson's. */
   readOnly: boolean;
+  /** Called before a file of another lesson is stashed. */
   onStash(name: string): void;
 }
 
-/** The lesson that each file belongs to, for files that are not stored. */
-const ownersInMemory = new WeakMap<EditorFiles, Record<string, string>>();
+/** By file name, the storage ID of the lesson that the file belongs to. The learner's own files have no entry. */
+type Owners = Record<string, string>;
+
+/** Used if IndexedDB could not be opened. The editor then has temporary files, whose owners must not be stored. */
+const ownersInMemory = new WeakMap<EditorFiles, Owners>();
 
 /** The lesson that each file belongs to. */
-export const fileOwners = (files: EditorFiles): Record<string, string> =>
+export const fileOwners = (files: EditorFiles): Owners =>
   files.stored ? readStored('lesson-files', {}) : (ownersInMemory.get(files) ?? {});
 
+const stashOf = (owner: string) => `${lessonStash}/${owner}`;
+
 export function giveLessonFiles(files: EditorFiles, options: Options): void {
-  const { owner, startFiles, hasProgress, readOnly, onStash } = options;
+  const { owner, startFiles, hasProgress, readOnly } = options;
   const owners = fileOwners(files);
-  for (const [name, id] of Object.entries(owners)) {
-    if (id === owner || readOnly) continue;
+  if (!readOnly) stashOtherLessons(files, owners, options);
+
+  for (const file of startFiles) {
+    const staysWithLearner = hasProgress && isUnrecordedWork(files, owners, owner, file.name);
+    if (!staysWithLearner) placeStartFile(files, owners, owner, file);
+    files.show(file.name);
+  }
+  restoreRemainingStash(files, owners, owner);
+
+  if (files.stored) writeStored('lesson-files', owners);
+  else ownersInMemory.set(files, owners);
+}
+
+function stashOtherLessons(files: EditorFiles, owners: Owners, { owner, onStash }: Options): void {
+  for (const [name, otherOwner] of Object.entries(owners)) {
+    if (otherOwner === owner) continue;
     if (files.get(name)) {
       onStash(name);
-      files.move(name, files.freeName(`${lessonStash}/${id}/${name}`));
+      files.move(name, files.freeName(`${stashOf(otherOwner)}/${name}`));
       removeEmptyParents(files.tree, name);
     }
     delete owners[name];
   }
+}
 
-  const stash = `${lessonStash}/${owner}`;
-  for (const { name, text } of startFiles) {
-    const stashed = files.get(`${stash}/${name}`);
-    // The first release recorded no owners, so this may be the learner's half-finished solution. It stays theirs.
-    const unowned = !stashed && owners[name] === undefined ? files.get(name) : undefined;
-    if (hasProgress && unowned && !samples.some((sample) => sample.text === unowned.text)) {
-      files.show(name);
-      continue;
-    }
+/** The first release recorded no owners, so a file without one may be the learner's half-finished solution. */
+function isUnrecordedWork(files: EditorFiles, owners: Owners, owner: string, name: string): boolean {
+  const isRecorded = owners[name] !== undefined || files.get(`${stashOf(owner)}/${name}`) !== undefined;
+  const file = isRecorded ? undefined : files.get(name);
+  // Every new sandbox has the sample files, so an unchanged one is nobody's work.
+  return file !== undefined && !samples.some((sample) => sample.text === file.text);
+}
 
-    moveFilesBlockingFolders(files, name);
-    if (owners[name] !== owner && files.exists(name)) {
-      const conflicts = stashed !== undefined || files.get(name)?.text !== text;
-      if (conflicts) files.move(name, files.freeName(name));
-    }
-    if (stashed && !files.exists(name)) files.move(stashed.name, name);
-    if (!files.exists(name)) files.put(name, text);
-    files.show(name);
-    owners[name] = owner;
+/** Gives the name to the first of these that exists: the lesson's current file, its stashed file, or the start text. */
+function placeStartFile(files: EditorFiles, owners: Owners, owner: string, { name, text }: StartFile): void {
+  const stashed = files.get(`${stashOf(owner)}/${name}`);
+  moveFilesBlockingFolders(files, name);
+  const isTakenByOther = owners[name] !== owner && files.exists(name);
+  if (isTakenByOther) {
+    // A file that equals what would be written is adopted instead of being renamed.
+    const isAdopted = !stashed && files.get(name)?.text === text;
+    if (!isAdopted) files.move(name, files.freeName(name));
   }
+  if (stashed && !files.exists(name)) files.move(stashed.name, name);
+  if (!files.exists(name)) files.put(name, text);
+  owners[name] = owner;
+}
 
-  // Files that an earlier version of the lesson had may contain the learner's edits.
+/** What is still stashed, such as the files of an earlier version of the lesson, may contain the learner's edits. */
+function restoreRemainingStash(files: EditorFiles, owners: Owners, owner: string): void {
+  const stash = stashOf(owner);
   for (const path of stashedFiles(files, stash)) {
     const name = files.freeName(path.slice(stash.length + 1));
     files.move(path, name);
     owners[name] = owner;
   }
-  if (files.stored) writeStored('lesson-files', owners);
-  else ownersInMemory.set(files, owners);
 }
 
 /** Renames each file that has the name of one of the parent folders of `name`. */
@@ -95,7 +127,7 @@ export function stashedLessons(files: EditorFiles): string[] {
 
 /** Moves the stash of a lesson that can no longer be opened into a new folder, and returns that folder's name. */
 export function unstashLesson(files: EditorFiles, owner: string, wanted: string): string {
-  const stash = `${lessonStash}/${owner}`;
+  const stash = stashOf(owner);
   const folder = files.freeName(wanted);
   for (const path of stashedFiles(files, stash)) {
     const name = folder + path.slice(stash.length);
