@@ -1,5 +1,5 @@
-// Ties the control-plane processes of a kubeadm-style cluster to their containers. A container's program (programs.ts)
-// starts its process here and follows its log.
+// The supervisor ties the control-plane processes of a kubeadm-style cluster to the containers of their static pods. A
+// container's program (programs.ts) starts its process here and follows its log.
 //
 // Invariant: a process is alive only while its container and its node are, and the container exits when the process
 // does.

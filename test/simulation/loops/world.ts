@@ -77,7 +77,7 @@ function runManager(
       simulation.kill(name);
       void stage.wait(5000).then(start);
     };
-    const own: Incarnation = { name, alive: true, mute: false, die };
+    const own: Incarnation = { name, alive: true, isLeaseBlocked: false, die };
     incarnation = own;
     const env = simulation.env(name);
     const network = {
@@ -171,8 +171,8 @@ async function flap(stage: Stage, managers: (() => Incarnation)[], note: (text: 
     await stage.wait(5000);
     const incarnation = manager();
     note(`${incarnation.name} cannot reach its Lease`);
-    incarnation.mute = true;
+    incarnation.isLeaseBlocked = true;
     await stage.pause(22_000);
-    incarnation.mute = false;
+    incarnation.isLeaseBlocked = false;
   }
 }

@@ -67,9 +67,9 @@ export class Candidates {
   async partition(name: string, ms: number): Promise<void> {
     const replica = this.world.replicas.get(name);
     if (!replica) return;
-    replica.mute = true;
+    replica.isLeaseBlocked = true;
     await this.world.sleep(ms);
-    replica.mute = false;
+    replica.isLeaseBlocked = false;
   }
 
   /** Holds a replica's requests and responses until `end` resolves. */

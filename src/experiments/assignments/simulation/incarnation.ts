@@ -1,4 +1,5 @@
-// One incarnation of a user's program in a simulation. It has its own sandbox, and so loses its memory in a crash.
+// An incarnation is one life of a user's program in a simulation, from a start to the next crash or stop. Each has its
+// own interpreter, so the program loses its memory in a crash.
 
 import type { QuickJSWASMModule } from 'quickjs-emscripten-core';
 import type { Env, Running } from '../../../base/env/env.ts';

@@ -1,5 +1,5 @@
-// The connection between a controller and the API server. It adds latency and crashes, and lets a seeded policy inject
-// the API server's own faults (apiserver/faults/) into each write and watch event.
+// A Wire is the simulated connection between a controller and the API server. It adds latency and crashes, and lets a
+// seeded policy inject the API server's own faults (apiserver/faults/) into each write and watch event.
 //
 // Invariants: events keep their order, and none is skipped without a 410. A dead process sends nothing.
 
@@ -32,12 +32,12 @@ export interface FaultPolicy {
 
 type Handler = (request: Request, incarnation: Incarnation) => Promise<Response>;
 
-/** One incarnation of a process. */
+/** One life of a process, from a start to the next crash or stop (incarnation.ts). */
 export interface Incarnation {
   name: string;
   alive: boolean;
-  /** Its Lease cannot be written. */
-  mute: boolean;
+  /** Its requests for Leases fail with 503, so it cannot renew its leadership. */
+  isLeaseBlocked: boolean;
   die(): void;
 }
 
@@ -74,7 +74,7 @@ export class Wire {
     if (method !== 'GET' && eventsPath.test(path)) return bufferedResponse('{}', { status: 201, headers: jsonHeaders });
     await this.#wait(requestLatencyMs);
     if (!incarnation.alive) return never();
-    if (path.includes('/leases') && incarnation.mute) return errorResponse(injectedErrors[503]());
+    if (path.includes('/leases') && incarnation.isLeaseBlocked) return errorResponse(injectedErrors[503]());
     const request = requestOf(url, init);
     const response = await (method === 'GET'
       ? this.#handle(request, incarnation)

@@ -45,7 +45,7 @@ function runReplicaSetController(world: ScenarioRun, lag: () => number): void {
     write: () => undefined,
     watch: (_, path) => (path.endsWith('/replicasets') ? { fault: 'stalledWatch', lag: lag() } : undefined),
   });
-  const incarnation = { name: 'kube-controller-manager-1', alive: true, mute: false, die() {} };
+  const incarnation = { name: 'kube-controller-manager-1', alive: true, isLeaseBlocked: false, die() {} };
   const fetch = (input: string, init?: RequestInit) => wire.fetch(incarnation, input, init);
   const env = world.env(incarnation.name, fetch);
   const client = new RestClient({ fetch, server: url, token: managerToken, userAgent: 'kube-controller-manager' });

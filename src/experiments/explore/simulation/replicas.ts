@@ -40,7 +40,7 @@ export class Replicas {
     const fetch: Replica['fetch'] = (input, init, call) =>
       this.#wire.fetch(call ? Object.create(replica, { call: { value: call } }) : replica, input, init);
     const env = world.env(name, (input, init) => fetch(input, init));
-    const replica: Replica = { name, env, fetch, alive: true, mute: false, die: () => this.crash(name) };
+    const replica: Replica = { name, env, fetch, alive: true, isLeaseBlocked: false, die: () => this.crash(name) };
     const stop = this.#subject.start(replica);
     const kill = () => {
       if (!replica.alive) return;

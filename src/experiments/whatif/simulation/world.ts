@@ -1,4 +1,5 @@
-// A simulated cluster that runs a scenario: the real control plane and kubelets, in virtual time.
+// A World is the simulated cluster of one experiment. That of `whatif` runs a scenario on the real control plane and
+// kubelets, in virtual time. Assignments have a smaller one (assignments/simulation/world.ts).
 
 import type { Simulation } from '../../../base/env/simulated/simulation.ts';
 import type { CycleRecord } from '../../../base/env/trace-payloads/scheduling.ts';
