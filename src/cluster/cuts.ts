@@ -1,4 +1,7 @@
-// Reads a list of cuts. It is separate from partitions.ts, because the first paint needs it.
+// A cut is an injected network fault that blocks all traffic between two ends, in both directions. An end is a process,
+// a rack, or '*' for every peer.
+//
+// This file reads a list of cuts. It is separate from partitions.ts, because the first paint needs it.
 
 import type { Cluster, Cut } from './cluster.ts';
 import { nodesInRack, processesOn } from './config/config.ts';

@@ -1,6 +1,9 @@
 // The causal trace. Each component records what it observed, what it is about to do, and which spans or revisions
 // caused that. The UI, "why?", step mode, lesson checks and hints all read it.
 //
+// A span is one unit of work, such as a request or a reconcile, whose records share an ID. A gate is a named point in a
+// component's work, such as "dequeue" or "bind", at which it makes a record and a paused cluster can make it wait.
+//
 // Contexts are W3C trace contexts, passed explicitly because browsers have no async-local storage. A write sends its
 // span in the `traceparent` header, the API server records it with the revision, and later work cites that revision.
 

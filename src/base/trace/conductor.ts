@@ -1,5 +1,6 @@
-// Pauses the cluster and steps it one gate at a time. Processes report the gates at which they wait, and the conductor
-// releases them. A running cluster can also pause at a breakpoint (`stopAt`).
+// The conductor pauses the cluster and steps it one gate at a time. A gate (env/trace.ts) is a named point at which a
+// component can be made to wait. Processes report the gates at which they wait, and the conductor releases them. A
+// running cluster can also pause at a breakpoint (`stopAt`).
 //
 // Invariants: while paused, all held gates queue here in arrival order; `step` releases exactly one; `resume` releases
 // all, in order. A dead process's waiting gates are dropped.

@@ -1,4 +1,6 @@
-// How a process of the cluster is started, wherever it is hosted.
+// How a process of the cluster is started, wherever it is hosted. A process is a part of the cluster that starts and
+// fails on its own: an etcd member, an API server, a controller manager, a scheduler or a whole node. It is not a
+// process of the operating system: in the page it is a Web Worker, and elsewhere several share a thread.
 
 import type { Env, Json, Running } from '../../base/env/env.ts';
 import { messageOf } from '../../base/lib/errors.ts';

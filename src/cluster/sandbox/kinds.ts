@@ -1,4 +1,7 @@
-// A sandbox's list entry, and what tells the sandboxes of lessons from the learner's own.
+// A sandbox is one of a learner's saved workspaces: a cluster with its configuration, data and files. It has nothing to
+// do with the CRI's pod sandbox, or with the one that isolates users' programs (user-code/sandbox/).
+//
+// This file has a sandbox's list entry, and what tells the sandboxes of lessons from the learner's own.
 
 export interface Sandbox {
   /** Also its cluster's `config.name`. */

@@ -1,6 +1,9 @@
-// The hollow runtime: sandboxes and containers are only records, except for hosted containers (hosted/). It follows the
-// CRI's states, idempotence, errors and events, so the kubelet needs no special case. It is free while idle: a timer
-// exists only while a simulated script sleeps, or a container with simulated timing (timing.ts) starts or stops.
+// The runtime of a hollow node: a node with a real kubelet, but no kernel. Its pod sandboxes and containers are only
+// records, except for hosted containers (hosted/).
+//
+// It follows the CRI's states, idempotence, errors and events, so the kubelet needs no special case. It is free while
+// idle: a timer exists only while a simulated script sleeps, or a container with simulated timing (timing.ts) starts or
+// stops.
 
 import type { Env } from '../../base/env/env.ts';
 import type { Duplex } from '../../base/lib/socket.ts';

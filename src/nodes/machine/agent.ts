@@ -1,4 +1,5 @@
-// The client of the guest agent: opens streams, and exposes the operations of images/node/agent as methods.
+// The agent is our program inside a Linux node (images/node/agent), which runs commands and accesses files and sockets
+// on request. This is its client: it opens streams, and exposes the agent's operations as methods.
 // Invariants: on a virtio port, at most `portBuffers` chunks of up to 4096 bytes are in flight, because it has 16
 // buffers and silently drops any excess; calls that need the guest to run report it through `busy`, so a paused machine
 // runs only while one is pending.

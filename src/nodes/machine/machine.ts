@@ -1,5 +1,5 @@
-// A worker node's virtual machine: restored from the node image's snapshot, controlled through its agent, and connected
-// by an Ethernet NIC.
+// A machine is the emulated computer of a Linux node, and the guest is the Linux system that runs on it. It is restored
+// from the node image's snapshot, controlled through its agent (agent.ts), and connected by an Ethernet NIC.
 // Invariants: while paused, the guest and its clock advance only during an agent call, so that step mode can do one
 // thing at a time; after `stop`, every agent stream has failed.
 

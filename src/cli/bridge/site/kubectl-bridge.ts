@@ -1,5 +1,5 @@
-// Connects the user's kubectl to the cluster in the tab: HTTPS on loopback, forwarded over the page's WebSocket. The
-// page's API server authorizes the requests.
+// The bridge connects the user's kubectl to the cluster in the tab: HTTPS on loopback, forwarded over the page's
+// WebSocket. The page's API server authorizes the requests.
 //
 // Invariants: nothing is served and no kubeconfig is changed until a browser is authorized (browser-auth.ts); both ends
 // are reachable only from this machine; the context stays with one sandbox (context-router.ts).
