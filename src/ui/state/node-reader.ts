@@ -3,11 +3,13 @@
 //
 // The page repeats its diagnoses every few seconds, and each read wakes an emulated machine, so results can be cached.
 
-import { sleep } from '../../base/env/clock.ts';
+import { timeoutSignal } from '../../base/env/clock.ts';
 import { dilatedClock } from '../../base/env/dilation/clock.ts';
+import { abortable } from '../../base/lib/async/abortable.ts';
 import type { KubeObject } from '../../explain/cluster-reader.ts';
+import { readNodePath } from '../../explain/create-reader.ts';
 
-type Fetch = (path: string, init: RequestInit) => Promise<Response>;
+type Fetch = (path: string, init?: RequestInit) => Promise<Response>;
 
 /** A frozen or partitioned node never responds. */
 const timeoutMs = 5000;
@@ -21,15 +23,11 @@ export class NodeReader {
     this.#fetch = fetch;
   }
 
-  /** The response's body, or undefined if the request fails or times out. */
+  /** The response's body, or undefined for an error status. Rejects with a TimeoutError if the node is silent. */
   read(path: string): Promise<string | undefined> {
-    const abort = new AbortController();
-    const text = this.#request(path, abort.signal)
-      .then((response) => (response.ok ? response.text() : undefined))
-      .catch(() => undefined);
     // The dilated clock slows down with the cluster, so a busy computer does not cause a timeout.
-    const timeout = sleep(dilatedClock, timeoutMs).then(() => void abort.abort());
-    return Promise.race([text, timeout]);
+    const { signal, cancel } = timeoutSignal(dilatedClock, timeoutMs);
+    return abortable(readNodePath(this.#fetch, path, signal), signal).finally(cancel);
   }
 
   /** Like `read`, but reuses a recent result for the same version of the pod. `now` is the cluster's time. */
@@ -41,12 +39,5 @@ export class NodeReader {
     // A paused machine runs while it serves a request, so a paused cluster gets only what is cached.
     if (!this.#cache.has(key) && !isPaused) this.#cache.set(key, { readAt: now, text: this.read(path) });
     return this.#cache.get(key)?.text;
-  }
-
-  #request(path: string, signal: AbortSignal): Promise<Response> {
-    // "…/portforward?ports=PORT#/PATH" stands for a GET of PATH on that port of the pod.
-    const isPortForward = path.includes('#');
-    if (!isPortForward) return this.#fetch(path, { signal });
-    return import('../../explain/pod-port.ts').then(({ fetchForwarded }) => fetchForwarded(this.#fetch, path, signal));
   }
 }
