@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { expandBraces } from './braces.ts';
 
-test.each(['$(echo ")")', '$(echo ")" {c,d})', '$(echo \\) {c,d})', '"$(echo "{c,d}")"'])(
-  'braces are expanded after %s, but not inside it',
-  (substitution) => expect(expandBraces(`${substitution}{a,b}`)).toEqual([`${substitution}a`, `${substitution}b`]),
+test.each([
+  '$(echo ")")',
+  '$(echo ")" {c,d})',
+  '$(echo \\) {c,d})',
+  '"$(echo "{c,d}")"',
+  "$(echo $'it\\'s')",
+  `"$(cat <<E\nit's\nE\n)"`,
+])('braces are expanded after %s, but not inside it', (substitution) =>
+  expect(expandBraces(`${substitution}{a,b}`)).toEqual([`${substitution}a`, `${substitution}b`]),
 );

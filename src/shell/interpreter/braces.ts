@@ -12,7 +12,8 @@ function endOfQuoted(text: string, at: number): number {
       if (text[i] === '\\' && char !== "'") i++;
       else if (text[i] === '$' && char === '"') i = endOfQuoted(text, i);
     }
-    return text.length;
+    // The word has been parsed, so a lone apostrophe is no quote. It may be in a here-document, a comment or $'\''.
+    return char === "'" ? at : text.length;
   }
   if (char === '$' && (text[at + 1] === '{' || text[at + 1] === '(')) {
     const open = text[at + 1];
