@@ -31,7 +31,8 @@ export const optionalPlugins = (core: () => Core): AdmissionPlugin[] => [
     name: 'AlwaysPullImages',
     resources: ['pods'],
     mutate({ subresource, object, old }) {
-      if (subresource && subresource !== 'ephemeralcontainers') return undefined;
+      // As upstream, this skips `ephemeralcontainers` too.
+      if (subresource) return undefined;
       const containers = containersOf(object);
       // The policy is immutable, so setting it on every update would block all changes to a pod that predates the plugin.
       const oldImages = new Set(containersOf(old).map(({ image }) => image));
