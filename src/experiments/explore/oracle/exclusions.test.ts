@@ -14,3 +14,10 @@ test.each([
   const isExcluded = new Exclusions([`*/web:${field}`], []).fieldsOf(object);
   expect(isExcluded('metadata.annotations[example.com/syncs]')).toBe(expected);
 });
+
+test.each([
+  ['spec.containers.app', 'spec.containers[app].image'],
+  ['spec.hosts.example.com', 'spec.hosts[example.com].port'],
+])('the exclusion of %s covers %s, which is within it', (field, path) => {
+  expect(new Exclusions([`*/web:${field}`], []).fieldsOf(object)(path)).toBe(true);
+});

@@ -44,11 +44,12 @@ interface Rule {
   kind: string | undefined;
   name: RegExp | undefined;
   field: RegExp | undefined;
-  /** Matches only the field itself. */
-  exactField: RegExp | undefined;
 }
 
 const syntax = /^(?<kind>[^/:]+)(?:\/(?<name>[^:]+))?(?::(?<field>.+))?$/;
+
+/** Stands for a dot within a key, where an excluded field cannot end. */
+const dotInKey = '\0';
 
 const globSource = (glob: string) => glob.replace(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*');
 
@@ -60,13 +61,12 @@ function parseRule(text: string, kindOf: (name: string) => string | undefined): 
       `cannot exclude "${text}": it must start with a kind of the cluster or "*", as in "ConfigMap/web:data.count"`,
     );
   if (given === '*' && !name && !field) throw new Error('cannot exclude "*": nothing would be left to compare');
-  const source = field && globSource(field.replace(/^\./, ''));
+  const source = field?.replace(/^\./, '').split('.').map(globSource).join(`[.${dotInKey}]`);
   return {
     kind,
     name: name ? new RegExp(`^${globSource(name)}$`) : undefined,
     // A field includes those within it.
-    field: source ? new RegExp(`^${source}($|[.[])`) : undefined,
-    exactField: source ? new RegExp(`^${source}$`) : undefined,
+    field: field ? new RegExp(`^${source}($|[.[])`) : undefined,
   };
 }
 
@@ -87,11 +87,11 @@ const matches = ({ kind, name }: Rule, object: KubernetesObject) =>
   (kind === undefined || kind === object.kind) && (name?.test(object.metadata.name) ?? true);
 
 /** A user may write a whole key after a dot, instead of in brackets. */
-const withDots = (path: string) => path.replaceAll('[', '.').replaceAll(']', '');
+const withDots = (path: string) => path.replace(/\[(.*?)\]/g, (_, key: string) => `.${key.replaceAll('.', dotInKey)}`);
 
 const fieldTest = (rules: Rule[], object: KubernetesObject) => {
   const own = rules.filter((rule) => matches(rule, object));
-  return (path: string) => own.some(({ field, exactField }) => field?.test(path) || exactField?.test(withDots(path)));
+  return (path: string) => own.some(({ field }) => field?.test(path) || field?.test(withDots(path)));
 };
 
 export class Exclusions {
