@@ -19,7 +19,8 @@ const integers = (combine: (a: bigint, b: bigint) => bigint) =>
 const significantDigits = 15;
 
 /** Sprig computes in decimal, so that 0.1 + 0.2 is 0.3. */
-const roundDecimal = (value: number) => Number(value.toPrecision(significantDigits));
+const roundDecimal = (value: number) =>
+  Number.isSafeInteger(value) ? value : Number(value.toPrecision(significantDigits));
 
 const decimals = (combine: (a: number, b: number) => number) =>
   fn('any ...any', (...args) => roundDecimal(args.map(toFloat).reduce(combine)));
