@@ -42,6 +42,8 @@ test('answers the first query, and ranks the relevant section first', async ({ p
     'how do I add a node': /^User guide › Add a node/,
     CrashLoopBackOff: /^Diagnoses › Pod statusesCrashLoopBackOff, Error, OOMKilled – Why the container exited/,
     'add node': /^User guide › Add a node/,
+    'hand in': /^(Programming assignments|User guide)/,
+    'another computer': /Backups/,
     sandbx: /sandbox/i,
     '<zzzz(': 'No results',
     '': '',

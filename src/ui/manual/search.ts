@@ -16,6 +16,18 @@ const fields = ['file', 'title', 'page', 'text'];
 const index = new MiniSearch({ fields, storeFields: fields, processTerm, tokenize: (text) => text.split(/\W+/) });
 let loading: Promise<void> | undefined;
 
+type Section = Record<string, string>;
+
+function weightOf({ file, title, page, text }: Section, query: string): number {
+  const phrase = query.trim().toLowerCase();
+  // A page's file name counts only if it is the whole query, as it is for the page's former address.
+  if (file === phrase.replaceAll(' ', '-')) return 1000;
+  if (page === 'Changelog') return 0.3;
+  // The index has single words, and not those that make "hand in" a phrase.
+  const hasPhrase = phrase.includes(' ') && `${title}\n${text}`.toLowerCase().includes(phrase);
+  return hasPhrase ? 10 : 1;
+}
+
 async function search(query: string): Promise<(Node | string)[]> {
   loading ??= downloadCurrentJson<object[]>('search.json').then((sections) => index.addAll(sections));
   try {
@@ -24,12 +36,10 @@ async function search(query: string): Promise<(Node | string)[]> {
     loading = undefined;
     return ['The search index could not be downloaded. Check your connection.'];
   }
-  // A page's file name counts only if it is the whole query, as it is for the page's former address.
-  const fileName = query.trim().toLowerCase().replaceAll(' ', '-');
   const options: SearchOptions = {
     prefix: true,
     boost: { file: 0.1, title: 3 },
-    boostDocument: (_id, _term, stored) => (stored?.['file'] === fileName ? 1000 : 1),
+    boostDocument: (_id, _term, stored) => weightOf(stored as Section, query),
   };
   const find = (fuzzy: number) => index.search(query, { ...options, fuzzy });
   const exact = find(0);
