@@ -79,6 +79,18 @@ skipIf(!existsSync('dist/images/index.json') && 'the page is not built: npm run 
     expectReport(check('a', broken), 2, "the course's campus.yaml:1 cannot be applied");
   });
 
+  skipIf(fullOnly).test('a script has the ports of localhost, and one that hangs in a pause is told so', () => {
+    const script = [
+      'kubectl run web --image=nginx',
+      'kubectl wait --for=condition=Ready pod/web',
+      'sh kubectl port-forward web 8080:80 & sleep 1; kubectl port-forward web 8080:80 2>&1 | grep "in use" && kill %1',
+      'pause',
+      'kubectl create configmap done',
+    ];
+    const files = { 'a/lesson.md': lesson('ConfigMap/done'), 'a/solution/steps.txt': script.join('\n') };
+    expectReport(check('a --nodes=hollow', files), 2, 'steps.txt:5: error', 'the cluster is paused');
+  });
+
   skipIf(fullOnly).test('--strict fails on every warning, and a stored strictAsOf is ignored', () => {
     const files = (frontMatter = '') => ({
       'course.yaml': course('./a', 'strictAsOf: 0.5'),

@@ -15,6 +15,8 @@ import { planTrials, type Trial } from './trials.ts';
 
 const inspectionIntervalMs = 1000;
 
+const pausedNote = 'the cluster is paused: writes wait for "step" or "resume", and timers for "resume"';
+
 const send = (message: Message) => parentPort?.postMessage(message);
 
 /** An error without a position is blamed on the manifest that it names, or else on the latest action. */
@@ -46,8 +48,10 @@ async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session)
     onAction({ file: 'solution/steps.txt', line: 1 });
   };
   onAction(position);
+  let isPaused = false;
   try {
     await onCluster(job, trial.config, async (session) => {
+      const unsubscribe = session.cluster.conductor.subscribe(({ paused }) => (isPaused = paused));
       const stopInspecting = every(session.clock, inspectionIntervalMs, () => void inspectPods?.(session));
       try {
         await trial.run(session, { onAction, onSolved });
@@ -55,12 +59,14 @@ async function runTrial(trial: Trial, job: Job, inspectPods?: (session: Session)
         notes.push(...(await describeUnreadyPods(session)));
         throw error;
       } finally {
+        unsubscribe();
         stopInspecting();
         await inspectPods?.(session);
       }
     });
     return true;
   } catch (error) {
+    if (isPaused) notes.push(pausedNote);
     send({ finding: { ...locate(error, position, job.own), severity: isOptional ? 'warning' : 'error', notes } });
     return isOptional;
   }

@@ -28,7 +28,7 @@ const pollIntervalMs = 500;
 const quietPeriodMs = 8000;
 
 export function createHost(cluster: Cluster, clock: Clock, io: Partial<Terminal> = {}): ExamHost {
-  const terminal = { ...terminalFor(cluster, clock), ports: new Map(), ...io };
+  const terminal = { ...terminalFor(cluster, clock), ...io };
   return {
     cluster,
     timer: clock,

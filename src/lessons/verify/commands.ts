@@ -18,6 +18,7 @@ export const terminalFor = (cluster: Cluster, clock: Clock): Terminal => ({
   fetch: (path, init) => cluster.fetch(path, init),
   clock,
   config: createKubeconfig(),
+  ports: new Map(),
 });
 
 export const directoryOf = (files: readonly LessonFile[], others: Record<string, Uint8Array> = {}): ShellFiles =>
