@@ -80,7 +80,8 @@ function readEntry(entry: unknown): Sandbox {
 
 /** Reads and verifies the manifest, but not the sandbox files. Rejects with a message for the user. */
 export async function openBackup(file: Blob): Promise<Backup> {
-  if (!(await isBackup(file))) throw new Error('this is not a Drydock backup');
+  if (!(await isBackup(file)))
+    throw new Error('this is not a Drydock backup. Open a .sandbox file with Menu > Sandboxes > Open a file');
   const [header = ''] = (await file.slice(0, maxHeaderSize).text()).split('\n');
   const [, fileFormat, manifestSize, manifestDigest] = header.split(' ');
   if (Number(fileFormat) > format) throw new Error('a newer version of Drydock wrote this backup: restore it there');

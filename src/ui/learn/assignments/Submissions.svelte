@@ -62,7 +62,7 @@
     {:else if run.waiting > 0}
       <button type="button" class="btn" onclick={() => run.resume()}>Continue</button>
     {/if}
-    {#if total > 0}
+    {#if total > 0 && !run.current}
       <button
         type="button"
         class="btn"
