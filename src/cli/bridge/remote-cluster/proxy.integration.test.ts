@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -201,10 +201,7 @@ describe('a kubeconfig', () => {
     const file = kubeconfig(({ users: [entry] }) => {
       entry.user = { tokenFile: 'token' };
     });
-    const text = stringify(parse(cluster.kubeconfig)).replace(
-      /user:\n {6}client[\s\S]*?(?=contexts:)/,
-      'user:\n      tokenFile: token\n',
-    );
+    const text = readFileSync(file, 'utf8');
     expect(readAccess(file).credentials()).toEqual({ authorization: 'Bearer from-a-file' });
     writeFileSync(file, `\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
     expect(readAccess(file, 'drydock').credentials()).toEqual({ authorization: 'Bearer from-a-file' });
