@@ -62,7 +62,9 @@ for (const [name, subcommand] of Object.entries({ 'drydock class': ['class'], 'd
       // Nodes pull images and packages in workers.
       const download = async (url: string) => (await fetch(`/fetch?url=${url}`)).text();
       expect(await page.workers()[0]?.evaluate(download, `http://${host}/`)).toBe(configMap);
-      expect(page.url()).not.toContain('=');
+      // A class link stays in the address until its invitation is answered.
+      await page.keyboard.press('Escape');
+      await expect(page).toHaveURL(bareUrl);
       expect(await applyFrom(bareUrl)).toContain('configmap/downloaded unchanged');
     } finally {
       server.kill();

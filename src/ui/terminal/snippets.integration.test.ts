@@ -110,6 +110,7 @@ async function openSession(namespace: string) {
     layout: { window: false, shows: () => false },
     connection: { cluster },
     editorState: {},
+    stepping: { conductor: cluster.conductor.state },
     lists: { events: { loaded: false, subscribe: () => () => {} } },
     files: { tree: new FileTree() },
     commands: {
