@@ -7,6 +7,7 @@ import { randomInt, randomUuid } from '../../base/env/random.ts';
 import { ScaledClock, wallNow } from '../../base/env/scaled-clock.ts';
 import type { DetailedEstimate } from '../../base/env/storage-estimate.ts';
 import { systemRandom } from '../../base/env/system-random.ts';
+import { keepOpfsAlive } from '../../base/env/worker/opfs-keep-alive.ts';
 import type { EgressPolicy } from '../../base/lib/http/restricted-egress.ts';
 import type { Cluster } from '../cluster.ts';
 import { allNodes, type ClusterConfig, withDockerHosts } from '../config/config.ts';
@@ -220,6 +221,7 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   document.addEventListener('visibilitychange', updateVisibility, { signal });
   updateVisibility();
   void maintainStorage();
+  keepOpfsAlive(signal);
   collectTraceGarbage(cluster.trace);
   let nodeImage: Promise<void> | undefined;
   if (image) nodeImage = Promise.resolve();
