@@ -18,13 +18,16 @@ let loading: Promise<void> | undefined;
 
 type Section = Record<string, string>;
 
+/** A text's words in lower case, each between spaces. */
+const spaced = (text: string) => ` ${text} `.toLowerCase().replace(/\W+/g, ' ');
+
 function weightOf({ file, title, page, text }: Section, query: string): number {
   const phrase = query.trim().toLowerCase();
   // A page's file name counts only if it is the whole query, as it is for the page's former address.
   if (file === phrase.replaceAll(' ', '-')) return 1000;
   if (page === 'Changelog') return 0.3;
   // The index has single words, and not those that make "hand in" a phrase.
-  const hasPhrase = phrase.includes(' ') && `${title}\n${text}`.toLowerCase().includes(phrase);
+  const hasPhrase = phrase.includes(' ') && spaced(`${title} ${text}`).includes(spaced(phrase));
   return hasPhrase ? 10 : 1;
 }
 
