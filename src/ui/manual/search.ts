@@ -39,10 +39,15 @@ async function search(query: string): Promise<(Node | string)[]> {
     loading = undefined;
     return ['The search index could not be downloaded. Check your connection.'];
   }
+  // MiniSearch asks for a section's weight once for each term that matches.
+  const weights = new Map<string, number>();
   const options: SearchOptions = {
     prefix: true,
     boost: { file: 0.1, title: 3 },
-    boostDocument: (_id, _term, stored) => weightOf(stored as Section, query),
+    boostDocument: (id, _term, stored) => {
+      if (!weights.has(id)) weights.set(id, weightOf(stored as Section, query));
+      return weights.get(id)!;
+    },
   };
   const find = (fuzzy: number) => index.search(query, { ...options, fuzzy });
   const exact = find(0);
