@@ -52,9 +52,10 @@ const submit = (tab: BrowserTab, label: string, value: string) =>
   );
 
 const run = (tab: BrowserTab, script: string) =>
-  eventually(async () =>
-    expect(await tab.evaluate((text) => window.drydock.shell(text), script), script).toMatchObject({ exitCode: 0 }),
-  );
+  eventually(async () => {
+    const { exitCode, stderr } = await tab.evaluate((text) => window.drydock.shell(text), script);
+    expect(exitCode, `${script}\n${stderr}`).toBe(0);
+  });
 
 // Many and random, because Firefox loads localStorage in parts if it is large when compressed.
 const notes = Object.fromEntries(
