@@ -196,7 +196,8 @@ test.each(allScenarios)('$title', { timeout: 300_000 }, async ({ target, play, u
     expect(healed.stuck).toBeUndefined();
     expect(healed.pods.filter((why) => why?.state === 'stuck')).toEqual([]);
   }
-  await pass(45);
+  // A reflector that has long failed retries after up to a minute.
+  await pass(75);
   await deploy();
   await expectHealthy();
 });
