@@ -7,7 +7,7 @@ import { shuffled } from './sample.ts';
  * In recorded seconds. CI runs two steps at a time, and the unit tests on two workers, so it takes about half the sum
  * of the core, the changed files, a shard and half of `unit`, plus the build and the static checks.
  */
-export const budgets = { unit: 800, core: 1320, changed: 180, shard: 360, release: 150 * 60 };
+export const budgets = { unit: 800, core: 1320, changed: 180, shard: 360, release: 155 * 60 };
 
 /**
  * Splits `files` into shards of similar cost, by default into as few as the budget allows. Each is a range of one fixed
