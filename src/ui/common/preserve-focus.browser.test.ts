@@ -1,6 +1,9 @@
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
+// Starts `preserveFocus`. The page loads it lazily, which can take longer than a test's first keys.
+import '../app/Shortcuts.svelte';
 import { openReady, webDeployment } from '../testing/open-page.ts';
+import { preserveFocus } from './preserve-focus.ts';
 
 beforeEach(() => page.viewport(1440, 900));
 
@@ -23,6 +26,18 @@ test("focus moves to a button's replacement, and returns on close", async () => 
   await expect.element(screen.getByRole('button', { name: 'Start', exact: true })).toHaveFocus();
   await enter(screen.getByRole('button', { name: 'Close the inspector' }));
   await expect.element(member).toHaveFocus();
+});
+
+test('a button that had the focus before the start is followed too', async () => {
+  const row = document.body.appendChild(document.createElement('div'));
+  onTestFinished(() => row.remove());
+  row.innerHTML = '<button>First</button><button>Second</button>';
+  const first = row.querySelector('button')!;
+  await userEvent.keyboard('{Shift}');
+  first.focus();
+  onTestFinished(preserveFocus());
+  first.remove();
+  await expect.element(page.getByRole('button', { name: 'Second' })).toHaveFocus();
 });
 
 test('a briefly disabled button regains focus', async () => {

@@ -21,7 +21,8 @@ const isFocusLost = () => document.activeElement === document.body;
 
 /** Follows the focus of the whole page. Returns a function that ends it. */
 export function preserveFocus(): () => void {
-  let usesKeyboard = false;
+  // This module is loaded lazily, so a control may have the focus already.
+  let usesKeyboard = document.querySelector(':focus-visible') !== null;
   let stopWaiting = () => {};
 
   function onFocusIn({ target }: FocusEvent) {
