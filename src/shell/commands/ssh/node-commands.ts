@@ -199,7 +199,10 @@ export async function runOnNode(
 ): Promise<number | undefined> {
   const name = lookUp(word) ? basename(word) : word;
   const invocation = { name, args, run, node, lookUp };
-  if (removesRoot(invocation)) throw new Error("it is dangerous to operate recursively on '/'");
+  if (removesRoot(invocation)) {
+    err(run, "rm: it is dangerous to operate recursively on '/'\n");
+    return 1;
+  }
 
   // Commands that have only one implementation on a node.
   if (basename(word) === 'kubelet') return runKubelet(word, invocation);

@@ -76,7 +76,7 @@ test.each([
   ['scp -r node-1:/etc ""', 1, /No such file/],
   ['ssh node-1 \'cd /tmp; rm -r ""\'', 1, /No such file/],
   ['ssh node-1 rm -f /', 1, /is a directory/i],
-  ['ssh node-1 rm -fr /', 2, /dangerous to operate recursively/],
+  ['ssh node-1 rm -fr /', 1, /dangerous to operate recursively/],
   ['scp missing node-1:', 1, /No such file/],
   ['touch t; scp t node-1:/tmp/missing/', 1, /dest open/],
 ])('%s fails', async (script, code, message) => {
