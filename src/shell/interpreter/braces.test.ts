@@ -11,3 +11,7 @@ test.each([
 ])('braces are expanded after %s, but not inside it', (substitution) =>
   expect(expandBraces(`${substitution}{a,b}`)).toEqual([`${substitution}a`, `${substitution}b`]),
 );
+
+test.each(["$'a\\'b'", `"a$'"`])('braces are expanded between %s and another quote', (quoted) =>
+  expect(expandBraces(`${quoted}{1,2}'c'`)).toEqual([`${quoted}1'c'`, `${quoted}2'c'`]),
+);

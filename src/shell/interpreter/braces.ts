@@ -6,13 +6,19 @@ import { checkWordCount } from './limits.ts';
 function endOfQuoted(text: string, at: number): number {
   const char = text[at];
   if (char === '\\') return at + 1;
+  if (text.startsWith("$'", at)) {
+    for (let i = at + 2; i < text.length; i++) {
+      if (text[i] === "'") return i;
+      if (text[i] === '\\') i++;
+    }
+  }
   if (char === "'" || char === '"' || char === '`') {
     for (let i = at + 1; i < text.length; i++) {
       if (text[i] === char) return i;
       if (text[i] === '\\' && char !== "'") i++;
-      else if (text[i] === '$' && char === '"') i = endOfQuoted(text, i);
+      else if (char === '"' && text[i] === '$' && text[i + 1] !== "'") i = endOfQuoted(text, i);
     }
-    // The word has been parsed, so a lone apostrophe is no quote. It may be in a here-document, a comment or $'\''.
+    // The word has been parsed, so a lone apostrophe is no quote. It may be in a here-document or a comment.
     return char === "'" ? at : text.length;
   }
   if (char === '$' && (text[at + 1] === '{' || text[at + 1] === '(')) {
