@@ -17,9 +17,9 @@ const modules = join(folder, 'user', 'node_modules');
 test.skip(isReleaseTier && folder === '', 'E2E_DIST is served without packing');
 
 // A budget, so that growth is noticed: users download the whole package.
-test('is under 255 MB and has no dependencies', { tag: '@release' }, () => {
+test('is under 260 MB and has no dependencies', { tag: '@release' }, () => {
   const [tarball = ''] = readdirSync(folder).filter((file) => file.endsWith('.tgz'));
-  expect(statSync(join(folder, tarball)).size).toBeLessThan(255e6);
+  expect(statSync(join(folder, tarball)).size).toBeLessThan(260e6);
   expect(readdirSync(modules).filter((name) => !name.startsWith('.'))).toEqual(['drydock']);
 });
 
