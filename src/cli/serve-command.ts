@@ -1,7 +1,7 @@
 // `drydock serve -- COMMAND`: runs a command that has the cluster's kubeconfig.
 
 import { once } from 'node:events';
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isatty } from 'node:tty';
@@ -18,13 +18,13 @@ export const exitCodeFor = (signal: NodeJS.Signals) => 128 + constants.signals[s
  */
 export async function runCommand(words: string[], kubeconfig: string, kubeconfigFile?: string): Promise<number> {
   if (kubeconfigFile) return run(words, resolve(kubeconfigFile));
-  const folder = mkdtempDisposableSync(join(tmpdir(), 'drydock-serve-'));
+  const folder = mkdtempSync(join(tmpdir(), 'drydock-serve-'));
   try {
-    const file = resolve(folder.path, 'kubeconfig');
+    const file = resolve(folder, 'kubeconfig');
     writeFileSync(file, kubeconfig, { mode: 0o600 });
     return await run(words, file);
   } finally {
-    folder.remove();
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
