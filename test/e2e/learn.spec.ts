@@ -4,6 +4,7 @@ import { loadFolder } from '../../scripts/lib/lesson-folders.ts';
 import { questionsOf } from '../../src/lessons/format/step-text.ts';
 import { patiently as expect, seriousProblems } from './drydock.ts';
 import { test } from './fixtures.ts';
+import { readProgress } from './learner-database.ts';
 import { enterLesson, goToHash } from './lessons.ts';
 
 // 200% zoom on a laptop, which also gets hollow nodes
@@ -22,6 +23,7 @@ test('places, lessons and exams are history entries, and Continue resumes the la
   await button('Learn').first().click();
   await expect(button('Start the course')).toBeInViewport();
   await enterLesson(page, () => card.click());
+  await expect.poll(async () => (await readProgress(page, '01-from-yaml-to-process'))?.started).toBe(true);
   await page.goBack();
   await expect(home.getByRole('region', { name: 'Continue where you left off' })).toContainText(
     'Your first Deployment',

@@ -144,7 +144,7 @@ test('a checkpoint in the editor', { tag: '@release' }, async () => {
 });
 
 test('stepping through a rollout, and a fault', { tag: '@release' }, async () => {
-  await open('/');
+  const page = await open('/');
   await user.hears(nodesReady);
   await toTerminal();
   await user.run('kubectl apply -f web.yaml && kubectl rollout status deployment/web', /successfully rolled out/);
@@ -153,10 +153,9 @@ test('stepping through a rollout, and a fault', { tag: '@release' }, async () =>
   await user.hearsNothingFor(8);
   await user.press('ctrl+c', /dollar/);
 
-  await user.type('sleep 15; kubectl rollout restart deployment/web');
-  await user.tap('Return');
   await user.find('F6', /region Cluster/);
   await user.choose(/Pause the cluster/, /The cluster is paused/, 'shift+b');
+  await page.evaluate(() => void window.drydock.kubectl('rollout restart deployment/web'));
   await user.hears(/Next step: /);
   await user.find('shift+Tab', /Step: run the next step/);
   const steps: string[] = [];

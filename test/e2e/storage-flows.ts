@@ -11,7 +11,6 @@ import { storedNames, unlistedNames } from './stored-names.ts';
 
 export interface BrowserTab {
   goto(url: string): Promise<unknown>;
-  reload(): Promise<unknown>;
   evaluate<Argument, Result>(code: (argument: Argument) => Result, argument?: Argument): Promise<Awaited<Result>>;
   close(): Promise<unknown>;
 }
@@ -24,6 +23,21 @@ const shows = (tab: BrowserTab, text: RegExp) => eventually(async () => expect(a
 const themeOf = (tab: BrowserTab) => tab.evaluate(() => document.documentElement.dataset['theme']);
 const setHash = (tab: BrowserTab, hash: string) => tab.evaluate((to) => location.assign(to), hash);
 const readFile = (tab: BrowserTab, name: string) => tab.evaluate((path) => window.drydock.files.read(path), name);
+
+/**
+ * Replaces the document with `url`, or reloads it. Puppeteer's `goto` and `reload` can miss the end of a navigation in
+ * Firefox if the page starts another one, as it does for a lesson's sandbox.
+ */
+async function load(tab: BrowserTab, url?: string): Promise<void> {
+  const identify = () => tab.evaluate(() => ({ began: performance.timeOrigin, state: document.readyState }));
+  const { began } = await identify();
+  await tab.evaluate((to) => void setTimeout(() => (to ? location.replace(to) : location.reload())), url);
+  await eventually(async () => {
+    const now = await identify();
+    expect(now.began).not.toBe(began);
+    expect(now.state).toBe('complete');
+  });
+}
 
 /** Clicks the enabled button or menu item whose label begins with `label`. */
 const click = (tab: BrowserTab, label: string) =>
@@ -123,10 +137,8 @@ export function testStorage(openTab: () => Promise<BrowserTab>): void {
 
     /** Replaces the page, because in WebKit one in the back/forward cache delays the deletion of its databases. */
     async function visit(hash = ''): Promise<void> {
-      const icon = `${host.url}icon.svg`;
-      await tab.evaluate((url) => void setTimeout(() => location.replace(url)), icon);
-      await eventually(async () => expect(await tab.evaluate(() => location.href)).toBe(icon));
-      await tab.goto(host.url + hash);
+      await load(tab, `${host.url}icon.svg`);
+      await load(tab, host.url + hash);
     }
 
     test("an earlier release's profile is converted", async () => {
@@ -152,7 +164,7 @@ export function testStorage(openTab: () => Promise<BrowserTab>): void {
       // Without this copy, the theme can only come from the database.
       await eventually(async () => expect(await tab.evaluate(() => localStorage['drydock/layout'])).toContain('light'));
       await tab.evaluate(() => localStorage.removeItem('drydock/layout'));
-      await tab.reload();
+      await load(tab);
       await shows(tab, /\(passed\)/);
       expect(await themeOf(tab)).toBe('light');
       await visit('#lessons');

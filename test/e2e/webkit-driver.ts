@@ -63,7 +63,6 @@ export async function launchWebKit(driverPath: string, configDirectory: string) 
     }
     return {
       goto: (address) => sendToTab('/url', { url: address }),
-      reload: () => sendToTab('/refresh'),
       evaluate: (code, argument) =>
         sendToTab('/execute/sync', { script: `return (${code})(...arguments)`, args: [argument] }),
       async close() {
