@@ -58,9 +58,12 @@ async function register(url: string): Promise<ServiceWorkerRegistration> {
   });
 }
 
-async function isInstalled({ installing }: ServiceWorkerRegistration): Promise<boolean> {
-  if (installing) await new Promise((resolve) => installing.addEventListener('statechange', resolve, { once: true }));
-  return installing?.state !== 'redundant';
+/** Waits for the activation too. If the page requests a file just before that, Chromium keeps the old worker for longer. */
+async function isInstalled({ installing, waiting }: ServiceWorkerRegistration): Promise<boolean> {
+  const worker = installing ?? waiting;
+  while (worker && worker.state !== 'activated' && worker.state !== 'redundant')
+    await new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
+  return worker?.state !== 'redundant';
 }
 
 /**
