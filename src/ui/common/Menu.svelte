@@ -86,6 +86,12 @@
     list.style.transform = `translateX(${shift / (list.currentCSSZoom ?? 1)}px)`;
   }
 
+  /** Labels can repeat. The note is no part of the key, because it may change while the item has the focus. */
+  function keyOf({ label }: MenuItem, index: number): string {
+    const earlier = items.slice(0, index).filter((each) => each.label === label);
+    return `${earlier.length} ${label}`;
+  }
+
   function roleOf(item: MenuItem) {
     if (item.checked === undefined) return 'menuitem';
     return item.toggle ? 'menuitemcheckbox' : 'menuitemradio';
@@ -133,7 +139,7 @@
       aria-label={label}
       {@attach keepInWindow}
     >
-      {#each items as item (item.label + item.note)}
+      {#each items as item, index (keyOf(item, index))}
         {#if item.separated}<hr />{/if}
         <!-- biome-ignore lint/a11y/useAriaPropsSupportedByRole: it is set only for the roles that support it -->
         <button
