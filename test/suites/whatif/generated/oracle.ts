@@ -65,8 +65,10 @@ function measure(column: Column, before: Sample, periods: Period[], disruption: 
   // A node that is lost or drained has no clients.
   const withoutClients = 'node' in disruption ? [disruption.node] : 'nodes' in disruption ? disruption.nodes : [];
   const clientNodes = before.servedNodes?.filter((node) => !withoutClients.includes(node)) ?? [];
+  const isScaledDown = disruption.type === 'scaleToMinimum' && column.endsWith(`/${disruption.workload.name}`);
+  const expected = isScaledDown ? Math.min(before.working, disruption.replicas) : before.working;
   const isReduced = ({ working, servedNodes }: Sample) =>
-    working < before.working || clientNodes.some((node) => !servedNodes?.includes(node));
+    working < expected || clientNodes.some((node) => !servedNodes?.includes(node));
   const seconds = {
     downSeconds: secondsOf(periods, column, ({ working }) => working === 0),
     reducedSeconds: secondsOf(periods, column, isReduced),
