@@ -12,6 +12,8 @@ import { ownSiteKey } from './site.ts';
 
 /** A process that never finishes starting must not prevent offline use. */
 const maxStartSeconds = 300;
+/** Nor must an old service worker that other tabs keep busy. */
+const activationTimeoutMs = 10_000;
 
 const sleep = (milliseconds: number) => new Promise<void>((resolve) => new ScaledClock().after(milliseconds, resolve));
 
@@ -58,12 +60,14 @@ async function register(url: string): Promise<ServiceWorkerRegistration> {
   });
 }
 
-/** Waits for the activation too. If the page requests a file just before that, Chromium keeps the old worker for longer. */
 async function isInstalled({ installing, waiting }: ServiceWorkerRegistration): Promise<boolean> {
   const worker = installing ?? waiting;
-  while (worker && worker.state !== 'activated' && worker.state !== 'redundant')
-    await new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
-  return worker?.state !== 'redundant';
+  if (!worker) return true;
+  const nextState = () => new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
+  if (worker.state === 'installing') await nextState();
+  // If the page requests a file just before the activation, Chromium keeps the old worker until that is idle again.
+  if (worker.state === 'installed') await Promise.race([nextState(), sleep(activationTimeoutMs)]);
+  return worker.state !== 'redundant';
 }
 
 /**
