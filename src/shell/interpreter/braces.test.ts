@@ -12,6 +12,6 @@ test.each([
   expect(expandBraces(`${substitution}{a,b}`)).toEqual([`${substitution}a`, `${substitution}b`]),
 );
 
-test.each(["$'a\\'b'", `"a$'"`])('braces are expanded between %s and another quote', (quoted) =>
+test.each(["$'a\\'b'", `"a$'"`, "$$'a\\'"])('braces are expanded between %s and another quote', (quoted) =>
   expect(expandBraces(`${quoted}{1,2}'c'`)).toEqual([`${quoted}1'c'`, `${quoted}2'c'`]),
 );
