@@ -1,11 +1,16 @@
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-// Starts `preserveFocus`. The page loads it lazily, which can take longer than a test's first keys.
-import '../app/Shortcuts.svelte';
 import { openReady, webDeployment } from '../testing/open-page.ts';
 import { preserveFocus } from './preserve-focus.ts';
 
 beforeEach(() => page.viewport(1440, 900));
+
+/** Waits for the page's lazy modules too, one of which starts `preserveFocus`. */
+async function open() {
+  const opened = await openReady();
+  await vi.dynamicImportSettled();
+  return opened;
+}
 
 /** Focuses an element as the keyboard would, and presses Enter. */
 async function enter(locator: { element(): Element }): Promise<void> {
@@ -15,7 +20,7 @@ async function enter(locator: { element(): Element }): Promise<void> {
 }
 
 test("focus moves to a button's replacement, and returns on close", async () => {
-  const { screen } = await openReady();
+  const { screen } = await open();
   const member = screen.getByRole('button', { name: /^etcd-3/ });
   await enter(member);
   await expect.element(screen.getByRole('heading', { name: 'etcd-3' })).toHaveFocus();
@@ -41,7 +46,7 @@ test('a button that had the focus before the start is followed too', async () =>
 });
 
 test('a briefly disabled button regains focus', async () => {
-  const { screen, cluster } = await openReady();
+  const { screen, cluster } = await open();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   void cluster.roll(cluster.put('deployments', webDeployment(1)));
   const next = screen.getByRole('button', { name: 'Step: run the next step' });
@@ -56,7 +61,7 @@ test('a briefly disabled button regains focus', async () => {
 });
 
 test('after a button is removed, the next key goes to the page and types nothing', async () => {
-  const { screen } = await openReady();
+  const { screen } = await open();
   await screen.getByRole('button', { name: 'Pause the cluster' }).click();
   const run = screen.getByRole('button', { name: 'Run to next step' });
   await expect.element(run).toBeEnabled();
@@ -70,7 +75,7 @@ test('after a button is removed, the next key goes to the page and types nothing
 
 test('in a narrow window the focus goes along from pane to pane', async () => {
   await page.viewport(390, 844);
-  const { screen, cluster } = await openReady();
+  const { screen, cluster } = await open();
   await enter(screen.getByRole('button', { name: 'Try an example' }));
   await expect.element(screen.getByRole('button', { name: 'File tree' })).toHaveFocus();
   await enter(screen.getByRole('button', { name: 'Cluster', exact: true }));
