@@ -15,3 +15,6 @@ test.each([
 test.each(["$'a\\'b'", `"a$'"`, "$$'a\\'"])('braces are expanded between %s and another quote', (quoted) =>
   expect(expandBraces(`${quoted}{1,2}'c'`)).toEqual([`${quoted}1'c'`, `${quoted}2'c'`]),
 );
+
+test('braces directly after $$ are not expanded', () =>
+  expect(expandBraces(`x$\${a,b}{1,2}`)).toEqual([`x$\${a,b}1`, `x$\${a,b}2`]));

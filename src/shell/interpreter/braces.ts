@@ -5,7 +5,9 @@ import { checkWordCount } from './limits.ts';
 /** The end of a quoted part, a substitution or an escaped character that begins at `at`; `at` if none does. */
 function endOfQuoted(text: string, at: number): number {
   const char = text[at];
-  if (char === '\\' || text.startsWith('$$', at)) return at + 1;
+  if (char === '\\') return at + 1;
+  // bash takes the second $ of $${a,b} for the start of ${a,b}, and expands no braces.
+  if (text.startsWith('$$', at) && text[at + 2] !== '{') return at + 1;
   if (text.startsWith("$'", at)) {
     for (let i = at + 2; i < text.length; i++) {
       if (text[i] === "'") return i;
