@@ -17,7 +17,7 @@ const nested = ['course/node/state.bin?old', 'node/node/manifest.json', 'images/
 /** Caches the site at `base`, and resolves with the paths in each cache. */
 async function visit(
   before: Record<string, string[]>,
-  { isCourse = false, isFull = false, saveLessons = async () => true } = {},
+  { isCourse = false, isFull = false, saveLessons = async () => true, registration = {} } = {},
 ) {
   const stored = structuredClone(before);
   const open = async (name: string) => {
@@ -40,7 +40,7 @@ async function visit(
   vi.resetModules();
   vi.stubGlobal('caches', { open, has: (name: string) => name in stored });
   vi.stubGlobal('document', { baseURI: base, querySelector: () => isCourse && { content: '', dataset: { id: 'x' } } });
-  vi.stubGlobal('navigator', { serviceWorker: { register: () => ({}) } });
+  vi.stubGlobal('navigator', { serviceWorker: { register: () => registration } });
   vi.stubGlobal('fetch', async (url: URL) =>
     String(url).endsWith('.json')
       ? Response.json({ files: { state: { name: 'state.bin', sha256: 'new', size: 1 } } })
@@ -81,3 +81,37 @@ test.each([
     await expect.poll(() => reports.at(-1)).toEqual(last);
   },
 );
+
+/** A new service worker that goes through `states` while the page waits for it, and stays in the last. */
+function installingWorker(...states: ServiceWorkerState[]) {
+  const worker = {
+    state: 'installing',
+    addEventListener(_type: string, listener: () => void) {
+      const next = states.shift();
+      if (!next) return;
+      queueMicrotask(() => {
+        worker.state = next;
+        listener();
+      });
+    },
+  };
+  return worker;
+}
+
+test.each<[ServiceWorkerState[], ServiceWorkerState[]]>([
+  [['installed', 'activating'], ['activating']],
+  [['installed'], ['installed']],
+  [['redundant'], []],
+  [['installed', 'redundant'], []],
+])('with a new service worker that becomes %j, lessons are saved in the states %j', async (states, expected) => {
+  vi.useFakeTimers({ shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  const installing = installingWorker(...states);
+  const savedIn: string[] = [];
+  const saveLessons = async () => savedIn.push(installing.state) > 0;
+  let isDone = false;
+  const visiting = visit({}, { saveLessons, registration: { installing } }).finally(() => (isDone = true));
+  await expect.poll(() => vi.advanceTimersByTimeAsync(5000).then(() => isDone)).toBe(true);
+  await visiting;
+  expect(savedIn).toEqual(expected);
+});

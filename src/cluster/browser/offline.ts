@@ -34,10 +34,10 @@ export async function registerServiceWorker(cluster: Cluster, options: OfflineOp
   await sleep(backgroundDelayMs);
   try {
     const registration = await register(new URL('service-worker.js', base).href);
-    const installed = isInstalled(registration);
+    const update = registration.installing ?? registration.waiting;
     await nodeImage;
     if (nodeImage && !registration.active) reportDownload({ node: 0 });
-    await keepContent(options, installed).catch((error) => freeSpace(base, error));
+    await keepContent(options, update).catch((error) => freeSpace(base, error));
   } catch {
     // Untrusted certificate, blocked or full storage, or the server is gone. The next visit retries.
   }
@@ -60,9 +60,7 @@ async function register(url: string): Promise<ServiceWorkerRegistration> {
   });
 }
 
-async function isInstalled({ installing, waiting }: ServiceWorkerRegistration): Promise<boolean> {
-  const worker = installing ?? waiting;
-  if (!worker) return true;
+async function isInstalled(worker: ServiceWorker): Promise<boolean> {
   const nextState = () => new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
   if (worker.state === 'installing') await nextState();
   // If the page requests a file just before the activation, Chromium keeps the old worker until that is idle again.
@@ -94,10 +92,10 @@ async function freeSpace(base: string, error: unknown): Promise<void> {
   if ((error as Error).name === 'QuotaExceededError') await evict(cacheNames(base).own, base);
 }
 
-async function keepContent({ base, nodeImage, saveLessons }: OfflineOptions, installed: Promise<boolean>) {
+async function keepContent({ base, nodeImage, saveLessons }: OfflineOptions, update: ServiceWorker | null) {
   const useNodeImage = nodeImage && (await keepNodeImage(base));
   // the previous release may be unable to read this image
-  if (!(await installed)) return;
+  if (update && !(await isInstalled(update))) return;
   // The lessons' images come before the index that names them, but the page works without them.
   const outcome = await saveLessons?.().then(
     (isComplete) => ({ saved: isComplete ? ('lessons' as const) : ('page' as const) }),
