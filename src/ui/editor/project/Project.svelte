@@ -6,7 +6,6 @@
   import { chosenFiles, droppedFiles, isForEditor, type LocalFile } from '../../common/local-files.ts';
   import Menu from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
-  import { firstController } from '../monaco/user-code.ts';
   import type { commands } from './commands.ts';
   import FileTabs from './FileTabs.svelte';
   import { ProjectState } from './state.svelte.ts';
@@ -47,13 +46,6 @@
     over(event);
     if (dragging) void open(droppedFiles(event.dataTransfer!.items));
     dragging = false;
-  }
-
-  /** Opens controller.ts, creating it from the template if needed. */
-  function writeController() {
-    const name = 'controller.ts';
-    if (files.get(name)) files.show(name);
-    else files.put(name, firstController);
   }
 
   function closeOthers() {
@@ -99,7 +91,7 @@
     class="btn quiet"
     items={[
       { label: 'New file', action: () => (project.renaming = files.create()) },
-      { label: 'New controller', note: 'From a TypeScript template', action: writeController },
+      { label: 'New controller', note: 'From a TypeScript template', action: () => run('newController') },
       { label: 'Open files…', note: 'Or drop them anywhere on the page', action: () => open(chosenFiles(false)) },
       { label: 'Open a folder…', action: () => open(chosenFiles(true)) },
       { label: 'Go to file…', shortcut: 'Ctrl-P', separated: true, action: () => project.openDialog('go-to') },

@@ -6,7 +6,42 @@ import type { Features } from '../../state/features.ts';
 import { Operations } from './operations.ts';
 import { save } from './save-file.ts';
 
+const controllerTemplate = `// An example controller. Press Run, then:
+//   kubectl create namespace team-a
+//   kubectl get configmap welcome -n team-a -o yaml
+// Delete the ConfigMap, and the next reconcile recreates it.
+import { controller } from 'drydock';
+
+controller({
+  name: 'welcome',
+  watches: 'Namespace',
+  owns: ['ConfigMap'],
+  async reconcile(namespace, { apply, plan }) {
+    if (!namespace || namespace.metadata.deletionTimestamp) return;
+    if (/^(kube-|default$)/.test(namespace.metadata.name)) return;
+    await plan('ensure that ConfigMap "welcome" exists');
+    await apply(
+      {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: 'welcome', namespace: namespace.metadata.name },
+        data: { greeting: \`Welcome to \${namespace.metadata.name}\` },
+      },
+      { owner: namespace },
+    );
+  },
+});
+`;
+
 export const commands = {
+  /** Opens controller.ts, creating it from the template if needed. */
+  newController({ files }: Features) {
+    const name = 'controller.ts';
+    if (files.get(name)) files.show(name);
+    else files.put(name, controllerTemplate);
+    return '';
+  },
+
   delete: ({ files }: Features) => new Operations(files).delete([pathOf(files.openName)]),
 
   save: ({ files }: Features) => (files.open ? save(files.open, files) : ''),
