@@ -53,13 +53,9 @@ function nameOf(modules: LazyModule[]): string {
 export function chunks(bundle: 'page' | 'worker'): Plugin {
   /** By module: NAME~NUMBER, since Rolldown would join chunks of the same name. */
   const groups = new Map<string, string>();
-  let root = '';
   return {
     name: 'drydock-chunks',
     apply: 'build',
-    configResolved(config) {
-      root = config.root;
-    },
     buildEnd() {
       const all = [...this.getModuleIds()].sort().flatMap((id) => this.getModuleInfo(id) ?? []);
       const importsOf = (id: string) => this.getModuleInfo(id)?.importedIds ?? [];
@@ -78,7 +74,7 @@ export function chunks(bundle: 'page' | 'worker'): Plugin {
         .map(({ id, code, importedIds }) => ({
           id,
           // A component imports its styles by absolute path. The chunks must not depend on the checkout's location.
-          size: code?.replaceAll(root, '').length ?? 0,
+          size: code?.replaceAll(id, '').length ?? 0,
           imports: importedIds,
           // the lessons' files
           entry: targets.has(id) ? (id.endsWith('?raw') ? 'texts' : id) : undefined,
