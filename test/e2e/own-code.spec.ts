@@ -15,6 +15,7 @@ async function newController(page: Page): Promise<void> {
   await openPage(page, { readyNodes: 0 });
   await page.getByRole('button', { name: 'Files', exact: true }).click();
   await page.getByRole('menuitem', { name: /New controller/ }).click();
+  await expect.poll(() => page.evaluate(() => window.drydock.files.list())).toContain('controller.ts');
 }
 
 async function run(page: Page, source?: string): Promise<void> {

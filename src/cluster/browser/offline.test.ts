@@ -17,7 +17,13 @@ const nested = ['course/node/state.bin?old', 'node/node/manifest.json', 'images/
 /** Caches the site at `base`, and resolves with the paths in each cache. */
 async function visit(
   before: Record<string, string[]>,
-  { isCourse = false, isFull = false, saveLessons = async () => true, registration = {} } = {},
+  {
+    isCourse = false,
+    isFull = false,
+    saveLessons = async () => true,
+    register = (): object => ({}),
+    nodeImage = Promise.resolve(),
+  } = {},
 ) {
   const stored = structuredClone(before);
   const open = async (name: string) => {
@@ -40,7 +46,7 @@ async function visit(
   vi.resetModules();
   vi.stubGlobal('caches', { open, has: (name: string) => name in stored });
   vi.stubGlobal('document', { baseURI: base, querySelector: () => isCourse && { content: '', dataset: { id: 'x' } } });
-  vi.stubGlobal('navigator', { serviceWorker: { register: () => registration } });
+  vi.stubGlobal('navigator', { serviceWorker: { register } });
   vi.stubGlobal('fetch', async (url: URL) =>
     String(url).endsWith('.json')
       ? Response.json({ files: { state: { name: 'state.bin', sha256: 'new', size: 1 } } })
@@ -49,7 +55,7 @@ async function visit(
   const { registerServiceWorker } = await import('./offline.ts');
   await registerServiceWorker({ processes: () => [] } as unknown as Cluster, {
     base,
-    nodeImage: Promise.resolve(),
+    nodeImage,
     saveLessons,
   });
   return stored;
@@ -82,36 +88,34 @@ test.each([
   },
 );
 
-/** A new service worker that goes through `states` while the page waits for it, and stays in the last. */
-function installingWorker(...states: ServiceWorkerState[]) {
-  const worker = {
-    state: 'installing',
-    addEventListener(_type: string, listener: () => void) {
-      const next = states.shift();
-      if (!next) return;
-      queueMicrotask(() => {
-        worker.state = next;
-        listener();
-      });
-    },
-  };
+/** A new service worker that enters each state after its number of seconds. */
+function installingWorker(states: Partial<Record<ServiceWorkerState, number>>) {
+  const worker = Object.assign(new EventTarget(), { state: 'installing' });
+  for (const [state, seconds] of Object.entries(states))
+    setTimeout(() => Object.assign(worker, { state }).dispatchEvent(new Event('statechange')), seconds * 1000);
   return worker;
 }
 
-test.each<[ServiceWorkerState[], ServiceWorkerState[]]>([
-  [['installed', 'activating'], ['activating']],
-  [['installed'], ['installed']],
-  [['redundant'], []],
-  [['installed', 'redundant'], []],
-])('with a new service worker that becomes %j, lessons are saved in the states %j', async (states, expected) => {
-  vi.useFakeTimers({ shouldAdvanceTime: true });
+test.each([
+  [{ installed: 1, activating: 35 }, ['activating']],
+  [{ installed: 1 }, ['installed']],
+  [{ redundant: 35 }, []],
+  [{ installed: 1, redundant: 35 }, []],
+])('with a node image after 30 s and a new service worker of %j, lessons are saved in %j', async (states, expected) => {
+  vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const installing = installingWorker(...states);
   const savedIn: string[] = [];
+  const nodeImage = Promise.withResolvers<void>();
+  let installing: { state: string };
+  const register = () => {
+    installing = installingWorker(states);
+    setTimeout(nodeImage.resolve, 30_000);
+    return { installing };
+  };
   const saveLessons = async () => savedIn.push(installing.state) > 0;
   let isDone = false;
-  const visiting = visit({}, { saveLessons, registration: { installing } }).finally(() => (isDone = true));
-  await expect.poll(() => vi.advanceTimersByTimeAsync(5000).then(() => isDone)).toBe(true);
+  const visiting = visit({}, { saveLessons, register, nodeImage: nodeImage.promise }).finally(() => (isDone = true));
+  while (!isDone) await vi.advanceTimersByTimeAsync(100);
   await visiting;
   expect(savedIn).toEqual(expected);
 });
