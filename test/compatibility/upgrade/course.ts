@@ -77,12 +77,7 @@ export async function writeCourse(setup: Setup, command: string, features: Cours
     await clickAndLoad(page, 'Start in a new cluster');
     await click(page, 'Give up and repair');
     await shows(page, /its fault is repaired/);
-    const sittings = await page.evaluate(() =>
-      Object.keys(localStorage)
-        .filter((key) => key.endsWith('/exam-sitting'))
-        .map((key) => JSON.parse(localStorage[key])),
-    );
-    expect(sittings).toMatchObject([{ format: sittingFormat }]);
+    await expect.poll(() => setup.oldStorage.sittings(page)).toMatchObject([{ format: sittingFormat }]);
     await click(page, 'Task 2');
     await shows(page, /Create the ConfigMap settings/);
     const namespace = await page.$$eval('[data-name]', (names) => names[1]?.textContent);
@@ -92,14 +87,20 @@ export async function writeCourse(setup: Setup, command: string, features: Cours
   log('wrote a course');
 }
 
-export async function upgradeCourse(setup: Setup, { hasExtraTime }: CourseFeatures): Promise<void> {
-  const { course, site } = pathsOf(setup);
-  drydock(currentCommand, 'check', course, '--static', '--strict');
+/** None until the page has changed since the release, because it waits only for the tabs of another build. */
+async function openOldTabs(setup: Setup): Promise<Page[]> {
+  if (setup.hasSamePage) return [];
   // The second tab follows the first, and takes over when that closes.
-  const oldTabs = await serving({ ...setup, build: site, host: courseHost }, async (url) => [
+  return serving({ ...setup, build: pathsOf(setup).site, host: courseHost }, async (url) => [
     await openTab(setup.browser, url, phone),
     await openTab(setup.browser, url, phone),
   ]);
+}
+
+export async function upgradeCourse(setup: Setup, { hasExtraTime }: CourseFeatures): Promise<void> {
+  const { course, site } = pathsOf(setup);
+  drydock(currentCommand, 'check', course, '--static', '--strict');
+  const oldTabs = await openOldTabs(setup);
   for (const name of ['edited', 'untouched']) writeFileSync(join(course, 'starter', name), 'week 2\n');
   const output = await publish(setup, currentCommand, oldTabs, async (page) => {
     await checkBuild(page, site);

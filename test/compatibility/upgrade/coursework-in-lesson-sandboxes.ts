@@ -12,6 +12,7 @@ import {
   submitProgram,
   writeProgram,
 } from './coursework.ts';
+import type { OldStorage } from './old-storage.ts';
 import { clickAndLoad, createSandbox, expect, openLesson, setHash, shell, shows } from './tab.ts';
 import { inventory } from './term.ts';
 import { passFirstTask } from './work.ts';
@@ -19,11 +20,11 @@ import { passFirstTask } from './work.ts';
 const reconciliation = '#lesson/reconciliation/1';
 const bashrc = 'export EDITION=paperback';
 
-export const inLessonSandboxes: Coursework = {
+export const inLessonSandboxes = (storage: OldStorage, { asksWho = false } = {}): Coursework => ({
   async write(page, folder, finish) {
     await createSandbox(page, draftTitle);
     await shell(page, `echo '${bashrc}' >> ~/.bashrc`);
-    await expect.poll(() => page.evaluate(() => localStorage['drydock/dotfile/.bashrc'])).toContain(bashrc);
+    await expect.poll(() => storage.bashrc(page)).toContain(bashrc);
     // Deleted here, so that after the upgrade the file can only come from the learner's stored copy.
     await shell(page, 'rm ~/.bashrc');
     await finish(draftTitle);
@@ -42,7 +43,7 @@ export const inLessonSandboxes: Coursework = {
 
     await openLesson(page, assignmentStep);
     await writeProgram(page, programs.draft);
-    await submitProgram(page, programs.solution, folder);
+    await submitProgram(page, programs.solution, folder, asksWho);
     await passFirstStage(page);
     await finish('Assignment');
 
@@ -81,4 +82,4 @@ export const inLessonSandboxes: Coursework = {
   lastTitle: draftTitle,
   // .bashrc reaches a sandbox when it is next opened.
   inventory: `{ ${inventory}; } | grep -vF ./.bashrc`,
-};
+});

@@ -78,12 +78,16 @@ export async function writeProgram(page: Page, source: string): Promise<void> {
   await page.evaluate((text) => window.drydock.files.write('replicaset.ts', text), source);
 }
 
-/** From 0.5 all sandboxes share the program, so an edit would replace the draft. Opening a file keeps it. */
-export async function submitProgram(page: Page, source: string, folder: string): Promise<void> {
+/**
+ * From 0.5 all sandboxes share the program, so an edit would replace the draft. Opening a file keeps it.
+ * `asksWho`: whether the release asks who is handing in, as it does from 0.8.
+ */
+export async function submitProgram(page: Page, source: string, folder: string, asksWho = false): Promise<void> {
   writeFileSync(join(folder, 'replicaset.ts'), source);
   await chooseFile(page, 'Open a submission', join(folder, 'replicaset.ts'));
   await shows(page, /Your program is now the one from/);
   await click(page, 'Save submission');
+  if (asksWho) await click(page, 'I am Ada');
   await keepDownload(folder, submissionFile);
 }
 

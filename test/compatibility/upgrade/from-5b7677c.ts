@@ -8,6 +8,7 @@ import { readRecords } from '../../e2e/learner-database.ts';
 import { backUp, restore } from './backup.ts';
 import { type Coursework, type TermSandbox, writeProgram } from './coursework.ts';
 import { inLearnerSandboxes } from './coursework-in-learner-sandboxes.ts';
+import type { LearnerRecords } from './old-storage.ts';
 import { serving } from './processes.ts';
 import type { Scenario, Setup } from './scenario.ts';
 import {
@@ -36,22 +37,10 @@ import { checkWork, markPaper } from './work.ts';
 /** What the old release showed and stored. */
 interface Written {
   inventories: Record<string, string>;
-  settings: Record<string, string>;
+  records: LearnerRecords;
 }
 
 const writtenFile = ({ profile }: Setup) => join(profile, 'written.json');
-const settingsOf = (page: Page): Promise<Record<string, string>> => page.evaluate(() => ({ ...localStorage }));
-
-/** The learner's results and identity as the old release stored them. A restore may change the IDs of results. */
-function oldRecords(settings: Written['settings']) {
-  const results = Object.keys(settings).filter((key) => key.startsWith('drydock/exam-results/'));
-  const { code, key, name } = JSON.parse(settings['drydock/class']!);
-  const id = settings['drydock/student-id'];
-  return {
-    results: new Set(results.map((each) => JSON.parse(settings[each]!))),
-    identity: { name, class: { code, key }, ...(id && { 'student-id': JSON.parse(id) }) },
-  };
-}
 
 export async function writeProfile(
   setup: Setup,
@@ -61,11 +50,12 @@ export async function writeProfile(
 ): Promise<Page> {
   const page = await openTab(setup.browser, url);
   const inventories = await writeTerm(page, /#class=\w+/.exec(output())![0], setup.profile, coursework);
-  writeFileSync(writtenFile(setup), JSON.stringify({ inventories, settings: await settingsOf(page) }));
+  const written: Written = { inventories, records: await setup.oldStorage.learnerRecords(page) };
+  writeFileSync(writtenFile(setup), JSON.stringify(written));
   return page;
 }
 
-async function checkLearnerData(page: Page, { settings }: Written, { passCount }: Coursework): Promise<void> {
+async function checkLearnerData(page: Page, { records }: Written, { passCount }: Coursework): Promise<void> {
   await setHash(page, '#lessons');
   for (const text of [
     /You are in a class as Ada/,
@@ -81,9 +71,8 @@ async function checkLearnerData(page: Page, { settings }: Written, { passCount }
   await shows(page, /Create a ConfigMap imported, last score 75%/);
   await closeDialog(page);
   expect(await page.evaluate(() => document.documentElement.dataset['theme'])).toBe('dark');
-  const { results, identity } = oldRecords(settings);
-  expect(new Set(Object.values(await readRecords(page, 'examResults')))).toEqual(results);
-  expect(await readRecords(page, 'settings')).toMatchObject(identity);
+  expect(new Set(Object.values(await readRecords(page, 'examResults')))).toEqual(new Set(records.examResults));
+  expect(await readRecords(page, 'settings')).toMatchObject(records.identity);
   log('progress, imported lessons, results, preferences and class are intact');
 }
 

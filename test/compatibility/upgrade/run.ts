@@ -22,10 +22,12 @@ import { inLearnerSandboxes } from './coursework-in-learner-sandboxes.ts';
 import { inLessonSandboxes } from './coursework-in-lesson-sandboxes.ts';
 import { from5b7677c } from './from-5b7677c.ts';
 import { from471e030 } from './from-471e030.ts';
+import { inLearnerDatabase, inLocalStorage } from './old-storage.ts';
 import { browserNames, browsing } from './processes.ts';
 import { type ReleasedCommit, releases } from './releases.ts';
 import type { Scenario, Setup } from './scenario.ts';
 import { halfFinished, ownClaim, ownNamespace } from './shared-lessons.ts';
+import { entryScriptOf } from './tab.ts';
 import { withCourse } from './with-course.ts';
 
 const firstRelease = releases[0].commit;
@@ -39,6 +41,7 @@ const from06 = withCourse({
   coursework: inLearnerSandboxes(submitProgram),
   sharedLessons: [ownNamespace('exercise-write-a-tenants-limits'), ownClaim, halfFinished],
 });
+const courseOf07 = { sittingFormat: 4, hasLessonSandboxes: true, hasExtraTime: true };
 const scenarios: Record<ReleasedCommit, Scenario> = {
   '471e030': from471e030,
   '5b7677c': from5b7677c,
@@ -46,9 +49,13 @@ const scenarios: Record<ReleasedCommit, Scenario> = {
   a737a186: from06,
   '6e5f1c1c': from06,
   '775a5a03': withCourse({
-    course: { sittingFormat: 4, hasLessonSandboxes: true, hasExtraTime: true },
-    coursework: inLessonSandboxes,
+    course: courseOf07,
+    coursework: inLessonSandboxes(inLocalStorage),
   }),
+  cbc48ab98: {
+    ...withCourse({ course: courseOf07, coursework: inLessonSandboxes(inLearnerDatabase, { asksWho: true }) }),
+    oldStorage: inLearnerDatabase,
+  },
 };
 const releaseNames = new Set<string>(releases.flatMap(({ version, commit }) => [version, commit]));
 const choices = { from: [...releaseNames], browser: browserNames, 'old-tab': ['closed', 'open'] };
@@ -90,6 +97,8 @@ const scratch = mkdtempSync(join(tmpdir(), 'drydock-upgrade-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 for (const release of selected) {
   const oldBuild = values.old ?? (await buildRelease(release, values.new, scenarios[release].usesCommand));
+  const hasSamePage = entryScriptOf(oldBuild) === entryScriptOf(values.new);
+  if (hasSamePage) tally.skip(`waiting for tabs of ${release}`, 'not applicable: both builds have the same page');
   for (const name of values.browser) {
     const run = (profile: string, work: (setup: Setup) => Promise<void>) =>
       browsing(name, profile, (browser) =>
@@ -97,7 +106,9 @@ for (const release of selected) {
           browser,
           profile,
           oldBuild,
+          oldStorage: scenarios[release].oldStorage ?? inLocalStorage,
           newBuild: values.new,
+          hasSamePage,
           port: Number(values.port),
           restores: !values['no-restore'],
         }),

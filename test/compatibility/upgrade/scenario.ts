@@ -1,4 +1,5 @@
 import type { Browser } from 'puppeteer-core';
+import type { OldStorage } from './old-storage.ts';
 
 export interface Setup {
   browser: Browser;
@@ -6,7 +7,10 @@ export interface Setup {
   profile: string;
   port: number;
   oldBuild: string;
+  oldStorage: OldStorage;
   newBuild: string;
+  /** Whether the page is unchanged since the old release. */
+  hasSamePage: boolean;
   /** Whether a backup is also restored, which doubles the time. */
   restores: boolean;
 }
@@ -15,6 +19,8 @@ export interface Setup {
 export interface Scenario {
   /** Whether it runs the old release's `drydock` command too. */
   usesCommand?: boolean;
+  /** Default: `inLocalStorage`. */
+  oldStorage?: OldStorage;
   write(setup: Setup): Promise<void>;
   /** By the state of the old release's tab. Each runs on its own copy of the written profile. */
   upgrades: Record<string, (setup: Setup) => Promise<void>>;

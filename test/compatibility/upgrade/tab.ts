@@ -174,9 +174,13 @@ export async function checkStores(page: Page): Promise<void> {
   expect(unlistedNames(await page.evaluate(storedNames)), unlistedMessage).toEqual([]);
 }
 
+/** Its name has a hash of the whole build. */
+export const entryScriptOf = (build: string): string =>
+  /<script type="module"[^>]* src="([^"]+)"/.exec(readFileSync(join(build, 'index.html'), 'utf8'))![1]!;
+
 /** The old release's service worker could have served its own page, which would pass every other check. */
 export async function checkBuild(page: Page, build: string): Promise<void> {
   const script = await page.$eval('script[type=module][src]', (element) => element.getAttribute('src'));
-  expect(readFileSync(join(build, 'index.html'), 'utf8')).toContain(script);
+  expect(script).toBe(entryScriptOf(build));
   log('upgraded');
 }

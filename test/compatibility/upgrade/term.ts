@@ -34,6 +34,10 @@ export const inventory = `${fileInventory} &&
   kubectl get namespaces,configmaps,pvc,replicasets -A --no-headers --field-selector=metadata.name!=extension-apiserver-authentication -o custom-columns=N:.metadata.name,U:.metadata.uid,D:.data.mode |
   grep -v -e '^coredns-' -e '^cluster-info '`;
 
+/** Succeeds once each namespace has its kube-root-ca.crt, which a new cluster publishes a little later. */
+const hasRootCertificates = `certificates=$(kubectl get configmaps -A -o name | grep -c kube-root-ca.crt) &&
+  test "$certificates" = "$(kubectl get namespaces -o name | wc -l)"`;
+
 /** Starts a paper or practice task. The mode "fast" earns 100%, and any other 75%. */
 async function answer(page: Page, paper: string, mode: string): Promise<void> {
   await setHash(page, `#exam/ckad/${paper}`);
@@ -56,6 +60,7 @@ export async function writeTerm(
       page,
       `echo '${title}' > title.txt; echo AP+A | base64 -d > data; chmod 750 data; ln -sf data alias; mkdir -p empty`,
     );
+    await shell(page, hasRootCertificates);
     const { stdout, stderr } = await page.evaluate((script) => window.drydock.shell(script), coursework.inventory);
     expect(stderr).toBe('');
     inventories[title] = stdout;
