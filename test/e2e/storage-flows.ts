@@ -183,6 +183,8 @@ export function testStorage(openTab: () => Promise<BrowserTab>): void {
       await shows(second, /Dissertation/);
       await click(second, 'Not you?');
       await click(second, 'Correct my name');
+      // The form before it has a field with the same label.
+      await shows(second, /Correct your name/);
       await submit(second, 'Your name', 'Ada L');
       await shows(tab, /Ada L Not you\?/);
       await second.close();
