@@ -17,7 +17,12 @@ export const hasErrorName = (error: unknown, names: readonly string[]) =>
 export const isConnectionClosedError = (error: unknown) => hasErrorName(error, closedConnectionErrors);
 
 /** Those that have not been closed. */
-export const connections = new Set<{ close(): void }>();
+export const connections = new Set<Pick<Connection<never>, 'use' | 'close'>>();
+
+/** In ms. Long enough for a navigation, after which the thread is gone unless the navigation was cancelled. */
+const disconnectDuration = 5000;
+/** Set once `disconnectDatabases` has been called. No database is opened until it has resolved. */
+let mayReconnect: Promise<void> | undefined;
 
 export class Connection<Schema extends DBSchema> {
   /** False once it is known to be closed. */
@@ -28,20 +33,22 @@ export class Connection<Schema extends DBSchema> {
 
   /** The connection closes when the database is to be deleted. */
   constructor(name: string, upgrade: NonNullable<OpenDBCallbacks<Schema>['upgrade']>) {
-    this.#database = openDB<Schema>(name, 1, {
-      upgrade,
-      blocking: (_current, _blocked, event) => {
-        this.isOpen = false;
-        connections.delete(this);
-        (event.target as IDBDatabase).close();
-      },
-      terminated: () => {
-        this.isOpen = false;
-        connections.delete(this);
-        for (const fail of this.#pending) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
-        this.#pending.clear();
-      },
-    });
+    const open = () =>
+      openDB<Schema>(name, 1, {
+        upgrade,
+        blocking: (_current, _blocked, event) => {
+          this.isOpen = false;
+          connections.delete(this);
+          (event.target as IDBDatabase).close();
+        },
+        terminated: () => {
+          this.isOpen = false;
+          connections.delete(this);
+          for (const fail of this.#pending) fail(new DOMException(`the browser closed ${name}`, 'AbortError'));
+          this.#pending.clear();
+        },
+      });
+    this.#database = mayReconnect?.then(open) ?? open();
     // The error is reported to callers of `use`.
     this.#database.catch(() => {});
     connections.add(this);
@@ -62,6 +69,21 @@ export class Connection<Schema extends DBSchema> {
     this.isOpen = false;
     this.#database.then((database) => database.close()).catch(() => {});
   }
+}
+
+/**
+ * Prepares a worker for its termination, and resolves when its transactions have ended. If WebKit terminates a worker
+ * during a transaction, nothing can use or delete that database until the browser restarts (WebKit bug 324094).
+ */
+export async function disconnectDatabases(): Promise<void> {
+  mayReconnect = new Promise((resolve) => setTimeout(resolve, disconnectDuration));
+  const closing = [...connections].map((connection) => {
+    // This transaction ends after all earlier ones, and a closed connection begins no other.
+    const last = connection.use((database) => database.transaction(database.objectStoreNames, 'readwrite').done);
+    connection.close();
+    return last;
+  });
+  await Promise.allSettled(closing);
 }
 
 export const databaseNames = async (): Promise<string[]> => (await indexedDB.databases()).map(({ name = '' }) => name);

@@ -201,8 +201,9 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
     cluster.halt();
     running.delete(config.name);
   };
-  running.set(config.name, { cluster, halt });
-  const handOver = () => {
+  running.set(config.name, { cluster, halt, disconnectDatabases: () => cluster.host.disconnectDatabases() });
+  const handOver = async () => {
+    await cluster.host.disconnectDatabases();
     halt();
     lock.release();
     void startPageCluster(options).then(options.replace);

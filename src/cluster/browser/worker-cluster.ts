@@ -90,6 +90,7 @@ export function startWorkerCluster(config: ClusterConfig, options: WorkerCluster
       const running = table.processes().filter(({ state }) => state === 'running');
       const stopped = Promise.allSettled(running.map(({ name }) => table.run(name)?.stop()));
       await Promise.race([stopped, new Promise<void>((resolve) => clock.clock.after(gracefulStopTimeoutMs, resolve))]);
+      await host.disconnectDatabases();
       cluster.halt();
     },
     async destroy() {

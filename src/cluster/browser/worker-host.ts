@@ -8,6 +8,7 @@ import type { CpuSample } from '../../base/env/dilation/cpu-sample.ts';
 import { Governor } from '../../base/env/dilation/governor.ts';
 import { reloadAdvice } from '../../base/env/load-module.ts';
 import type { ProcessFaults } from '../../base/env/process-faults.ts';
+import { realClock } from '../../base/env/scaled-clock.ts';
 import { systemRandom } from '../../base/env/system-random.ts';
 import type { WorkerInit } from '../../base/env/worker/control.ts';
 import { Switchboard } from '../../base/env/worker/switchboard.ts';
@@ -30,11 +31,16 @@ interface Threads {
   isFrozen?: boolean | undefined;
 }
 
+type DatabaseUser = Pick<WorkerProcess, 'disconnectDatabases'>;
+type FileServer = DatabaseUser & { start(init: WorkerInit, plan: ClusterPlan, control: MessagePort): Promise<unknown> };
+
 const apiServerHost = new URL(apiServerUrl).host;
 /** The longest that nodes wait with `controlPlaneFirst`, in dilated ms. */
 const maxNodeDelay = 3000;
 /** In dilated ms. Limits how long a stalled engine keeps a killed node from starting. */
 const powerOffTimeoutMs = 30_000;
+/** In real ms. Limits how long a busy worker delays its termination. */
+const disconnectTimeoutMs = 2000;
 
 export class WorkerHost implements Host<SpawnWorker> {
   readonly clock: AdjustableClock;
@@ -50,10 +56,13 @@ export class WorkerHost implements Host<SpawnWorker> {
   readonly #governor: Governor;
   readonly #switchboard: Switchboard;
   readonly #alive = new Map<string, Threads>();
+  /** By process: resolves when its last killed worker has been terminated. */
+  readonly #terminated = new Map<string, Promise<void>>();
+  readonly #closed = Promise.withResolvers<void>();
   /** Resolves when nodes may start. */
   readonly #nodesTurn: Promise<void>;
   #releaseNodes = () => {};
-  #fileServer: Worker | undefined;
+  #fileServer: { worker: Worker; remote: FileServer } | undefined;
 
   constructor(sandbox: string, options: WorkerClusterOptions, { trace, conductor, roundTrip }: HostContext) {
     this.#sandbox = sandbox;
@@ -122,6 +131,7 @@ export class WorkerHost implements Host<SpawnWorker> {
     const { egress } = this.#options;
     /** Resolves once the worker has been asked to start. */
     let launched: Promise<unknown> | undefined;
+    const predecessorEnded = this.#terminated.get(name);
     let poweringOff: Promise<void> | undefined;
     const powerOff = async () => {
       await launched;
@@ -141,7 +151,7 @@ export class WorkerHost implements Host<SpawnWorker> {
             role === 'node' && egress ? Comlink.proxy(egress) : undefined,
           ),
         });
-        const requested = Promise.resolve(role === 'node' && this.#nodesTurn).then(requestStart);
+        const requested = Promise.all([predecessorEnded, role === 'node' && this.#nodesTurn]).then(requestStart);
         launched = requested;
         const [result] = await Promise.all([requested.then(({ started }) => started), this.#switchboard.started(name)]);
         if (this.clock.paused) this.#pause(threads);
@@ -158,10 +168,14 @@ export class WorkerHost implements Host<SpawnWorker> {
       },
       stop: () => remote.stop(),
       kill: () => {
-        const terminate = () => worker.terminate();
-        // The worker has the connection over which a Docker node is powered off. It leaves the network at once.
-        if (poweringOff) poweringOff.then(terminate, terminate);
-        else terminate();
+        const terminate = async () => {
+          // The worker has the connection over which a Docker node is powered off. It leaves the network at once.
+          await poweringOff?.catch(() => {});
+          if (launched) await this.#disconnect(remote);
+          worker.terminate();
+          await predecessorEnded;
+        };
+        this.#terminated.set(name, terminate());
         threads.emulator?.terminate();
         this.#alive.delete(name);
         this.detach(name);
@@ -184,8 +198,15 @@ export class WorkerHost implements Host<SpawnWorker> {
     this.#pause(threads);
   }
 
+  /** Call this before `close` or a navigation, if there is time to wait. */
+  async disconnectDatabases(): Promise<void> {
+    const users = [...this.#alive.values(), this.#fileServer];
+    await Promise.all(users.map((user) => user && this.#disconnect(user.remote)));
+  }
+
   close(): void {
-    this.#fileServer?.terminate();
+    this.#closed.resolve();
+    this.#fileServer?.worker.terminate();
     this.clock.close();
     this.#governor.close();
   }
@@ -194,9 +215,10 @@ export class WorkerHost implements Host<SpawnWorker> {
   offerFileServer(plan: ClusterPlan): void {
     this.#switchboard.startOnDemand(fileServerHost, () => {
       const worker = spawnFileServer();
-      this.#fileServer = worker;
+      const remote = Comlink.wrap<FileServer>(worker);
+      this.#fileServer = { worker, remote };
       const fail = () => {
-        if (this.#fileServer !== worker) return;
+        if (this.#fileServer?.worker !== worker) return;
         this.#fileServer = undefined;
         worker.terminate();
         this.#switchboard.detach(fileServer);
@@ -207,9 +229,7 @@ export class WorkerHost implements Host<SpawnWorker> {
       const control = this.#switchboard.attach(fileServer);
       // Fast-forwarding must not expire the leases of nodes, whose programs run in real time.
       const workerInit = { ...this.workerInit(fileServer), maxRate: 1 };
-      Comlink.wrap<{ start(init: WorkerInit, plan: ClusterPlan, control: MessagePort): void }>(worker)
-        .start(workerInit, plan, Comlink.transfer(control, [control]))
-        .catch(fail);
+      remote.start(workerInit, plan, Comlink.transfer(control, [control])).catch(fail);
     });
   }
 
@@ -237,6 +257,11 @@ export class WorkerHost implements Host<SpawnWorker> {
       blocks: this.volumes,
       cuts: this.#switchboard.cutsOf(name),
     };
+  }
+
+  #disconnect(remote: DatabaseUser): Promise<void> {
+    const timeout = sleep(realClock, disconnectTimeoutMs);
+    return Promise.race([remote.disconnectDatabases(), timeout, this.#closed.promise]);
   }
 
   /** Only Docker nodes and the proxies of an external etcd get the connection. */

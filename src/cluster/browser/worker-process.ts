@@ -3,6 +3,7 @@
 import * as Comlink from 'comlink';
 import { type Disk, interceptDisk } from '../../base/env/disk.ts';
 import type { Json } from '../../base/env/env.ts';
+import { disconnectDatabases } from '../../base/env/indexeddb-connection.ts';
 import { nullDisk } from '../../base/env/null-disk.ts';
 import type { ScaledClock } from '../../base/env/scaled-clock.ts';
 import type { ToPage, WorkerInit } from '../../base/env/worker/control.ts';
@@ -44,6 +45,7 @@ export interface WorkerProcess {
   /** Powers off a Docker node's machine, even while the process is starting. */
   powerOff(): Promise<void>;
   stop(): Promise<void>;
+  disconnectDatabases(): Promise<void>;
 }
 
 /** What only some workers need, and therefore bundle. */
@@ -101,6 +103,7 @@ export function runProcess(startProcess: StartProcess, { openDisk = noDisk, faul
       await running?.stop();
       running = undefined;
     },
+    disconnectDatabases,
   };
   Comlink.expose(api);
 }

@@ -13,6 +13,7 @@ import {
   learnerOfTab,
   selectLearner,
 } from './learner/identity.ts';
+import type { LearnerHost } from './learner/learners.ts';
 import { records } from './learner/records.ts';
 import { hasOldKeys, isOldDatabase, isOldKey, localKeys } from './legacy/detect.ts';
 import { firstId, idPrefix } from './names.ts';
@@ -21,11 +22,9 @@ import { chooseSandbox } from './sandboxes/navigation.ts';
 import { leavePageCache } from './site/page-cache.ts';
 import { serverKeys, serverKeysName } from './site/server-keys.ts';
 
-export interface StorageHost {
+export interface StorageHost extends LearnerHost {
   /** Resolves once no tab of another release uses these sandboxes or this site. */
   waitForOtherReleases(sandboxIds: string[]): Promise<void>;
-  /** Asks who is at the computer, and resolves with a learner's ID. */
-  askForLearner(): Promise<string>;
 }
 
 /** Not random, so that a site finds its first sandbox again if the entry is lost or cannot be stored. */
@@ -39,7 +38,7 @@ async function findLearner(stored: string[], host: StorageHost): Promise<{ learn
   const found =
     stored.length === 0
       ? { learner: firstLearner, known: stored }
-      : await (await import('./learner/learners.ts')).chooseLearner(host.askForLearner);
+      : await (await import('./learner/learners.ts')).chooseLearner(host);
   selectLearner(found.learner);
   return found;
 }

@@ -89,6 +89,10 @@ export async function startPage({ script, kubectl, start, lessons }: PageOptions
     waitForOtherReleases: (sandboxIds) =>
       passReleaseGate(script, sandboxIds, () => void showScreen(import('./OtherReleaseOpen.svelte'), {})),
     askForLearner: () => new Promise((onchosen) => void showScreen(import('./WhoIsThere.svelte'), { onchosen })),
+    waitForErasing: (erased) =>
+      new Promise((onskip) => {
+        void Promise.all([showScreen(import('./StillErasing.svelte'), { onskip }), erased]).then(() => onskip());
+      }),
   }).catch((cause) => {
     throw new Error(`this browser's storage cannot be read: ${messageOf(cause)}`, { cause });
   });

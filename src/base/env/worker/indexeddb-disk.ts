@@ -2,6 +2,7 @@
 // One database per process. In a worker, the newest records of a log wait in a file (journal.ts).
 
 import { deleteDB } from 'idb';
+import { allEnded } from '../../lib/async/all-ended.ts';
 import type { Disk, Log } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
 import { hasDatabase } from '../indexeddb-connection.ts';
@@ -41,11 +42,12 @@ export async function deleteIndexedDbDisks(prefix: string, except: readonly stri
   await waitForDiskLocks(prefix);
   const shouldDelete = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
   const databases = await indexedDB.databases();
-  await Promise.all(
-    databases.map(async ({ name }) => {
-      if (name && shouldDelete(name)) await deleteDB(name);
-    }),
-  );
+  const deletions = databases.flatMap(({ name }) => (name && shouldDelete(name) ? [deleteDB(name)] : []));
+  // The journals do not wait, because the browser can block a deletion for as long as it runs.
+  await allEnded([...deletions, deleteJournals(shouldDelete)]);
+}
+
+async function deleteJournals(shouldDelete: (disk: string) => boolean): Promise<void> {
   const journals = (await journalFolder.list().catch(() => [])).filter((name) =>
     shouldDelete(ownerOfJournal(name).disk),
   );

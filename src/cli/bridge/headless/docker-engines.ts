@@ -4,6 +4,7 @@
 // cluster, and nodes that another process is running, are never removed.
 
 import type { Clock } from '../../../base/env/clock.ts';
+import { allEnded } from '../../../base/lib/async/all-ended.ts';
 import { messageOf } from '../../../base/lib/errors.ts';
 import { allNodes, type ClusterConfig } from '../../../cluster/config/config.ts';
 import { DockerClient } from '../../../nodes/docker/client/client.ts';
@@ -70,7 +71,7 @@ export async function reserveEngines(request: EngineRequest): Promise<ReservedEn
       const client = new DockerClient(socketPath, log(nodeNames[0] ?? ''));
       const owners = await ownersOfNodes(client);
       const ephemeral = nodeNames.filter((name) => owners.get(name) === '');
-      await allSettled(ephemeral.map((name) => remove(socketPath, name)));
+      await allEnded(ephemeral.map((name) => remove(socketPath, name)));
       if (docker.nodes) await removeOwnImages(client);
     };
     return {
@@ -83,7 +84,7 @@ export async function reserveEngines(request: EngineRequest): Promise<ReservedEn
         );
       },
       async removeCluster() {
-        await allSettled(engines.map(removeFrom)).catch((error: unknown) => {
+        await allEnded(engines.map(removeFrom)).catch((error: unknown) => {
           throw new Error(`cannot remove the cluster's containers, so the next start will: ${messageOf(error)}`);
         });
       },
@@ -142,10 +143,4 @@ async function ownersOfNodes(docker: DockerClient): Promise<Map<string, string>>
     if (name) owners.set(name, owners.get(name) || (Labels[clusterLabel] ?? ''));
   }
   return owners;
-}
-
-/** Like Promise.all, but rejects only after every promise has settled. */
-async function allSettled(work: Promise<void>[]): Promise<void> {
-  await Promise.allSettled(work);
-  await Promise.all(work);
 }

@@ -1,7 +1,10 @@
+import { openDB } from 'idb';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { databaseNames } from '../../../base/env/indexeddb-connection.ts';
+import { realClock } from '../../../base/env/scaled-clock.ts';
 import { readLessonProgress } from '../../learner/read-progress.ts';
 import { unsavedEdits } from '../files/unsaved-edits.ts';
+import { diskOf } from '../names.ts';
 import { importSandbox } from '../sandbox-file/import.ts';
 import { currentSandbox, listSandboxes } from '../sandboxes/list.ts';
 import { maintainStorage } from '../sandboxes/maintenance.ts';
@@ -100,6 +103,27 @@ test.each(['with room', 'on a full disk'])('erasing %s removes one learner, and 
   faults.inject();
   await openPage({ askForLearner: askFor('Ada') });
   expect([await stored(), await seen()]).toEqual([before, workOf('ada')]);
+});
+
+test('a database whose deletion is blocked delays no other, and the page says so', async () => {
+  const before = await stored();
+  const bob = await addLearner('Bob');
+  await become(bob);
+  await work('bob');
+  const blocked = diskOf(records.entries('claims')[0]![0], 'etcd-9');
+  const holder = await openDB(blocked);
+  await eraseLearner();
+  await addGuest('A guest without a tab');
+  vi.spyOn(realClock, 'after').mockImplementationOnce((_timeout, callback) => realClock.after(0, callback));
+  const waitForErasing = vi.fn(async (erased: Promise<void>) => {
+    const left = [...before.databases, blocked, databaseOfLearner(bob)].sort();
+    await expect.poll(async () => (await stored()).databases).toEqual(left);
+    holder.close();
+    await erased;
+  });
+  await openPage({ askForLearner: askFor('Ada'), waitForErasing });
+  expect(waitForErasing).toHaveBeenCalledOnce();
+  expect(await stored()).toEqual(before);
 });
 
 test('after the only learner has erased their data, the page starts as on a first visit', async () => {

@@ -6,11 +6,12 @@
 import { deleteDB } from 'idb';
 import { sleep } from '../../../base/env/clock.ts';
 import { randomHex } from '../../../base/env/random.ts';
-import { ScaledClock } from '../../../base/env/scaled-clock.ts';
+import { realClock } from '../../../base/env/scaled-clock.ts';
 import { systemRandom } from '../../../base/env/system-random.ts';
+import { allEnded } from '../../../base/lib/async/all-ended.ts';
 import { Database } from '../database.ts';
 import { deleteOldLearner } from '../legacy/remains.ts';
-import { running } from '../sandboxes/access.ts';
+import { haltCluster, running } from '../sandboxes/access.ts';
 import { collectLeftovers } from '../sandboxes/delete.ts';
 import { rethrowNoSpace } from '../sandboxes/space.ts';
 import { forgetLayout } from '../site/first-paint.ts';
@@ -31,6 +32,13 @@ export interface Learner {
   id: string;
   /** '' if they have not given one. */
   name: string;
+}
+
+export interface LearnerHost {
+  /** Asks who is at the computer, and resolves with a learner's ID. */
+  askForLearner(): Promise<string>;
+  /** Says that data is still being erased. Resolves after `erased`, or when the user chooses not to wait. */
+  waitForErasing(erased: Promise<void>): Promise<void>;
 }
 
 /** In real ms. */
@@ -104,7 +112,7 @@ export async function eraseLearner(): Promise<void> {
   const sandboxIds = records.entries('claims').map(([id]) => id);
   // From here, whatever the page still writes stays in memory.
   records.close();
-  for (const { halt } of running.values()) halt();
+  await Promise.all([...running.keys()].map(haltCluster));
   if (learnerId === firstLearner) await deleteOldLearner(sandboxIds);
   await withLearner(learnerId, learnerStores, (database) => database.commit(clearing(database)));
   if (!isGuest()) forgetLayout();
@@ -122,26 +130,28 @@ async function collect(id: string, database: LearnerDatabase): Promise<boolean> 
 
 /** Removes what is left of erased learners, and of guests who have no tab. */
 export async function collectLearners(): Promise<void> {
-  for (const id of await storedLearnerIds()) {
+  const remove = async (id: string) => {
     const name = databaseOfLearner(id);
     await navigator.locks.request(name, { ifAvailable: true }, async (lock) => {
       if (!lock || !(await withLearner(id, [], (database) => collect(id, database)))) return;
       deleting.add(id);
       await deleteDB(name).finally(() => deleting.delete(id));
     });
-  }
+  };
+  await allEnded((await storedLearnerIds()).map(remove));
 }
 
-/** For a tab that no stored choice leads to a learner. `ask` is called unless the only learner has no name. */
-export async function chooseLearner(ask: () => Promise<string>): Promise<{ learner: string; known: string[] }> {
+/** For a tab that no stored choice leads to a learner. It asks unless the only learner has no name. */
+export async function chooseLearner(host: LearnerHost): Promise<{ learner: string; known: string[] }> {
   const learners = await listLearners();
-  const clock = new ScaledClock();
-  // A deletion that another page blocks goes on in the background, and maintenance repeats one that fails.
-  await Promise.race([collectLearners().catch(() => {}), sleep(clock, collectionTimeout)]).finally(() => clock.close());
+  // A deletion that is blocked goes on in the background, and maintenance repeats one that fails.
+  const collected = collectLearners().catch(() => {});
+  const isSlow = await Promise.race([collected, sleep(realClock, collectionTimeout).then(() => true)]);
+  if (isSlow) await host.waitForErasing(collected);
   const known = learners.map(({ id }) => id);
   const last = learnerOfNewTabs();
   if (isGuest(last) && (await countTabsOf(last)) > 0) return { learner: last, known };
   const mustAsk = learners.length > 1 || learners.some(({ name }) => name);
   const unusedId = (await storedLearnerIds()).includes(firstLearner) ? newId() : firstLearner;
-  return { learner: mustAsk ? await ask() : (known[0] ?? unusedId), known };
+  return { learner: mustAsk ? await host.askForLearner() : (known[0] ?? unusedId), known };
 }

@@ -6,8 +6,21 @@ import { lockNameOf } from '../../browser/page-lock.ts';
 import type { Cluster } from '../../cluster.ts';
 import type { Sandbox } from '../../sandbox/kinds.ts';
 
-/** By ID: the sandbox whose cluster this tab runs, or is attached to with control. `halt` ends it and keeps the lock. */
-export const running = new Map<string, { cluster: Cluster; halt(): void }>();
+interface Running {
+  cluster: Cluster;
+  /** Ends the cluster and keeps the lock. */
+  halt(): void;
+  /** Prepares its workers for `halt` or a navigation. */
+  disconnectDatabases?(): Promise<void>;
+}
+
+/** By ID: the sandbox whose cluster this tab runs, or is attached to with control. */
+export const running = new Map<string, Running>();
+
+export async function haltCluster(id: string): Promise<void> {
+  await running.get(id)?.disconnectDatabases?.();
+  running.get(id)?.halt();
+}
 
 /** Real ms to wait for a tab that is closing, or that holds the lock only for maintenance. */
 const lockTimeout = 2000;

@@ -1,18 +1,21 @@
 // Deletes sandboxes, and the leftovers of interrupted imports and deletions.
 //
 // Invariant: data is erased only if the learner has a claim to it but no entry, and only under its lock.
+// Deletions do not wait for each other, because the browser can block one for as long as it runs.
 
 import { hasDatabase } from '../../../base/env/indexeddb-connection.ts';
+import { waitForDiskLocks } from '../../../base/env/worker/disk-locks.ts';
 import { deleteIndexedDbDisks } from '../../../base/env/worker/indexeddb-disk.ts';
 import { deleteFileTree } from '../../../base/files/indexeddb.ts';
+import { allEnded } from '../../../base/lib/async/all-ended.ts';
 import { lockNameOf } from '../../browser/page-lock.ts';
 import { sitePrefix } from '../../browser/site.ts';
 import { unsavedEdits } from '../files/unsaved-edits.ts';
 import { collectPrograms } from '../learner/programs.ts';
 import { type LearnerDatabase, put, records } from '../learner/records.ts';
 import { hasOldKeys } from '../legacy/detect.ts';
-import { asideDisk, databasesOf, filesDatabaseOf, firstId } from '../names.ts';
-import { ifIdle, openElsewhereError, running, withSandboxLock } from './access.ts';
+import { asideDisk, databasesOf, diskOf, filesDatabaseOf, firstId } from '../names.ts';
+import { haltCluster, ifIdle, openElsewhereError, withSandboxLock } from './access.ts';
 import { currentSandbox, requireSandbox } from './list.ts';
 import { recordKeyOf, settingsOf } from './settings.ts';
 
@@ -32,7 +35,7 @@ export async function deleteSandbox(id: string): Promise<void> {
       throw new Error(`an assignment program in "${sandbox.title}" could not be kept: ${advice}`, { cause });
     });
     await records.commit([put('sandboxes', id, undefined), ...removingSettings(id, records)]);
-    running.get(id)?.halt();
+    await haltCluster(id);
     if (hasOldKeys(sitePrefix)) await (await import('../legacy/remains.ts')).deleteOldSandbox(id);
     // This page still writes the current one's files and settings, so the next page erases it.
     if (id !== currentSandbox.id) await erase(id);
@@ -43,9 +46,13 @@ export async function deleteSandbox(id: string): Promise<void> {
 export async function eraseData(id: string): Promise<void> {
   const sharesVolumes = id === firstId && (await hasDatabase(asideDisk));
   const spared = sharesVolumes ? await (await import('../legacy/set-aside-file.ts')).setAsideVolumes() : [];
-  await deleteFileTree(filesDatabaseOf(id));
   unsavedEdits.clear(id);
-  for (const prefix of databasesOf(id)) await deleteIndexedDbDisks(prefix, spared);
+  const deleteDisks = async (prefix: string) => {
+    // A process also writes to other disks than its own, such as that of the images.
+    await waitForDiskLocks(diskOf(id));
+    await deleteIndexedDbDisks(prefix, spared);
+  };
+  await allEnded([deleteFileTree(filesDatabaseOf(id)), ...databasesOf(id).map(deleteDisks)]);
 }
 
 async function erase(id: string, database: LearnerDatabase = records): Promise<void> {
@@ -57,10 +64,11 @@ async function erase(id: string, database: LearnerDatabase = records): Promise<v
 export async function collectLeftovers(database: LearnerDatabase = records): Promise<void> {
   const isLeftover = (id: string) => !database.get('sandboxes', id);
   const ids = database.entries('claims').map(([id]) => id);
-  for (const id of ids.filter(isLeftover))
-    await ifIdle(id, async () => {
+  const collect = (id: string) =>
+    ifIdle(id, async () => {
       // The tab that held the lock may have just listed it.
       await database.refresh(['sandboxes']);
       if (isLeftover(id)) await erase(id, database);
     });
+  await allEnded(ids.filter(isLeftover).map(collect));
 }

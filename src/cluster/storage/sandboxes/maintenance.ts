@@ -16,5 +16,5 @@ async function collectLearners(): Promise<void> {
 }
 
 export async function maintainStorage(): Promise<void> {
-  for (const step of [removeOldSpools, collectSandboxes, collectLearners]) await step().catch(() => {});
+  await Promise.allSettled([removeOldSpools(), collectSandboxes(), collectLearners()]);
 }

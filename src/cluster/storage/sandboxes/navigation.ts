@@ -9,6 +9,7 @@ import { dockerClusterOf, lessonSlot, type Sandbox } from '../../sandbox/kinds.t
 import { isPresetSlot, presets } from '../../sandbox/presets.ts';
 import { records } from '../learner/records.ts';
 import { learnerSettings } from '../learner/settings.ts';
+import { running } from './access.ts';
 import {
   currentSandbox,
   findSandbox,
@@ -131,6 +132,7 @@ export function redirectTo(id: string): void {
 
 /** Loads a URL of this page once the pending changes are stored. `replace`: in place of the current history entry. */
 export async function loadPage(url = location.href, replace = false): Promise<void> {
+  await running.get(currentSandbox.id)?.disconnectDatabases?.();
   await records.flush();
   // A navigation that changes only the fragment would not reload.
   if (new URL(url).search === location.search) {
