@@ -15,6 +15,11 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
+async function readLog() {
+  const log = await openFileDisk(directory).openLog('wal');
+  return log.read().finally(() => log.close());
+}
+
 test('writes a whole record despite short writes', async () => {
   const probe = await open(join(directory, 'probe'), 'w');
   const handles = Object.getPrototypeOf(probe) as { write(bytes: Uint8Array): Promise<unknown> };
@@ -26,7 +31,7 @@ test('writes a whole record despite short writes', async () => {
   const log = await openFileDisk(directory).openLog('wal');
   await log.append(new Uint8Array(100).fill(1));
   log.close();
-  const records = await (await openFileDisk(directory).openLog('wal')).read();
+  const records = await readLog();
   expect(records.map(({ data }) => data.length)).toEqual([100]);
 });
 
@@ -44,7 +49,7 @@ test('a failed append leaves no bytes or index between the adjacent records', as
   await expect(log.append(new Uint8Array(100))).rejects.toEqual(new FullDiskError(directory));
   expect(await log.append(new Uint8Array([3]))).toBe(2);
   log.close();
-  const records = await (await openFileDisk(directory).openLog('wal')).read();
+  const records = await readLog();
   expect(records.map(({ data }) => [...data])).toEqual([[1], [3]]);
 });
 
