@@ -125,3 +125,23 @@ test('each learner has their own row and work, a guest leaves nothing, and erasi
   await context.close();
   await teacher.close();
 });
+
+test('the page says that erasing is blocked, and continues when it has finished', async ({ context, page }) => {
+  await withoutLinux(context);
+  await page.goto('/');
+  await ok(page, 'get nodes');
+  const holder = await context.newPage();
+  await holder.goto('/icon.svg');
+  await holder.evaluate(() => void Object.assign(window, { held: indexedDB.open('drydock/drydock/etcd-1') }));
+  await page.bringToFront();
+  await button(page, 'Menu').click();
+  await page.getByText('Erase my data').click();
+  await button(page, 'Erase everything').click();
+  await expect(page.getByRole('heading', { name: 'Some data is not erased yet' })).toBeFocused();
+  expect(await seriousProblems(page)).toEqual([]);
+  const erasedDatabases = async () => (await databases(page)).filter((name) => /first|\/drydock\//.test(name));
+  expect(await erasedDatabases()).toEqual(['drydock-learners/first', 'drydock/drydock/etcd-1']);
+  await holder.close();
+  await expect(button(page, 'Menu')).toBeVisible();
+  expect(await erasedDatabases()).toEqual([]);
+});

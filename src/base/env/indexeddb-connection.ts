@@ -17,7 +17,7 @@ export const hasErrorName = (error: unknown, names: readonly string[]) =>
 export const isConnectionClosedError = (error: unknown) => hasErrorName(error, closedConnectionErrors);
 
 /** Those that have not been closed. */
-export const connections = new Set<Pick<Connection<never>, 'use' | 'close'>>();
+export const connections = new Set<{ close(): void; drain(): Promise<void> }>();
 
 /** In ms. Long enough for a navigation, after which the thread is gone unless the navigation was cancelled. */
 const disconnectDuration = 5000;
@@ -69,6 +69,14 @@ export class Connection<Schema extends DBSchema> {
     this.isOpen = false;
     this.#database.then((database) => database.close()).catch(() => {});
   }
+
+  /** Closes it, and resolves when its transactions have ended. */
+  drain(): Promise<void> {
+    // This transaction ends after all earlier ones, and a closed connection begins no other.
+    const last = this.use((database) => database.transaction(database.objectStoreNames, 'readwrite').done);
+    this.close();
+    return last;
+  }
 }
 
 /**
@@ -77,13 +85,7 @@ export class Connection<Schema extends DBSchema> {
  */
 export async function disconnectDatabases(): Promise<void> {
   mayReconnect = new Promise((resolve) => setTimeout(resolve, disconnectDuration));
-  const closing = [...connections].map((connection) => {
-    // This transaction ends after all earlier ones, and a closed connection begins no other.
-    const last = connection.use((database) => database.transaction(database.objectStoreNames, 'readwrite').done);
-    connection.close();
-    return last;
-  });
-  await Promise.allSettled(closing);
+  await Promise.allSettled([...connections].map((connection) => connection.drain()));
 }
 
 export const databaseNames = async (): Promise<string[]> => (await indexedDB.databases()).map(({ name = '' }) => name);
