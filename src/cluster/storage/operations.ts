@@ -13,6 +13,7 @@ export { collectPrograms, updateProgram, watchPrograms } from './learner/program
 export { exportSandbox, flushRunning } from './sandbox-file/export.ts';
 export { addFileData, countNew, learnerDataOf } from './sandbox-file/file-data.ts';
 export { addSandbox, createSandbox, duplicateSandbox, importSandbox, writeContent } from './sandbox-file/import.ts';
+export { openSandboxFile } from './sandbox-file/open-file.ts';
 export { listStoredData, packSharedCopy, type StoredData } from './sandbox-file/shared-data.ts';
 export { deleteSandbox } from './sandboxes/delete.ts';
 export { asSettings } from './sandboxes/settings.ts';

@@ -29,25 +29,12 @@ export class PageStorage implements ClusterStorage {
   async open(file: Blob, options: OpenOptions = {}): Promise<void> {
     const listed = findSandbox(this.#asides.get(file) ?? '');
     if (listed) updateSandbox(listed.id, { previous: this.#cluster.config.name });
-    const { id } = listed ?? (await this.#import(file, options));
+    const { id } = listed ?? (await (await import('./operations.ts')).openSandboxFile(file, options));
     await (await import('./sandbox-file/export.ts')).flushRunning();
     history.replaceState(history.state, '', selectSandbox(id, location.hash));
     this.#opened = true;
     // The caller reloads the page next.
     await records.flush();
-  }
-
-  async #import(file: Blob, { progress = true, ...options }: OpenOptions) {
-    const [{ addFileData, importSandbox, learnerDataOf }, { unpackSandbox }] = await Promise.all([
-      import('./operations.ts'),
-      import('../sandbox/sandbox-file.ts'),
-    ]);
-    const content = await unpackSandbox(file);
-    const { lessons, settings, importedLessons } = learnerDataOf('kept' in content ? content.kept : {});
-    const title = file instanceof File ? file.name.replace(/\.\w+$/, '') : 'Opened sandbox';
-    const sandbox = await importSandbox(file, { ...options, title, isOthersWork: !progress });
-    if (progress) await addFileData({ lessons, settings, importedLessons }, sandbox.id);
-    return sandbox;
   }
 
   async setAside(): Promise<Blob | undefined> {

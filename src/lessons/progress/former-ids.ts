@@ -45,16 +45,3 @@ const formerIds = new Map([...currentIds].map(([former, current]) => [current, f
 export const currentId = (id: string): string => currentIds.get(id) ?? id;
 
 export const storageId = (id: string): string => formerIds.get(id) ?? id;
-
-const currentParts = new Map([
-  ['Control loops', 'Fundamentals'],
-  ['Containers', 'Pods and containers'],
-  ['Network', 'Networking'],
-  ['State', 'Configuration and storage'],
-  ['Placement and health', 'Scheduling and reliability'],
-  ['How it is built', 'Distributed systems'],
-  ['Practice', 'Troubleshooting'],
-]);
-
-/** Teachers' lessons may name a part of the course as it was first released. */
-export const currentPart = (part: string): string => currentParts.get(part) ?? part;

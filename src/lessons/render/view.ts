@@ -4,9 +4,9 @@ import type { Progress } from '../../cluster/learner/progress.ts';
 import type { Answer } from '../../cluster/learner/work.ts';
 import type { TextLanguage } from '../courses/language.ts';
 import type { Lesson, LessonFile, PathName, Question } from '../format/format.ts';
+import { currentPart } from '../former-parts.ts';
 import type { ScriptsView } from '../killercoda/run.ts';
 import { shownAnswer } from '../progress/answers.ts';
-import { currentPart } from '../progress/former-ids.ts';
 import {
   type AddedTasks,
   addedTasks,

@@ -10,7 +10,6 @@ export interface LocalFile {
 type WithHandle = DataTransferItem & { getAsFileSystemHandle?(): Promise<FileSystemHandle | null> };
 
 export const maxImportedFiles = 10_000;
-export const skipped = /(^|\/)(\.git|node_modules|\.terraform|__pycache__)(\/|$)/;
 
 export const isFile = ({ name }: LocalFile): boolean => !name.endsWith('/');
 
@@ -29,8 +28,10 @@ export async function droppedFiles(items: DataTransferItemList, limit = maxImpor
     }));
   const found: LocalFile[] = [];
   for (const { entry, file, handle } of pending) {
-    if (entry?.isDirectory) await walk(entry as FileSystemDirectoryEntry, `${entry.name}/`, found, limit);
-    else if (file) {
+    if (entry?.isDirectory) {
+      const { walk } = await import('./dropped-folder.ts');
+      await walk(entry as FileSystemDirectoryEntry, `${entry.name}/`, found, limit);
+    } else if (file) {
       const resolved = await handle;
       found.push({
         name: file.name,
@@ -40,25 +41,6 @@ export async function droppedFiles(items: DataTransferItemList, limit = maxImpor
     }
   }
   return found;
-}
-
-async function walk(folder: FileSystemDirectoryEntry, path: string, found: LocalFile[], limit: number): Promise<void> {
-  const reader = folder.createReader();
-  for (let isFirst = true; ; isFirst = false) {
-    const entries = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
-    if (entries.length === 0 && isFirst) found.push({ name: path, file: new File([], '') });
-    if (entries.length === 0) return;
-    for (const entry of entries) {
-      const name = path + entry.name;
-      if (skipped.test(name) || found.length > limit) continue;
-      if (entry.isDirectory) await walk(entry as FileSystemDirectoryEntry, `${name}/`, found, limit);
-      else
-        found.push({
-          name,
-          file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)),
-        });
-    }
-  }
 }
 
 /** Opens a file or folder picker. */
