@@ -35,7 +35,7 @@
 >
   <p>
     This deletes everything that this site stores in this browser for
-    {#if name}<strong translate="no"><bdi>{name}</bdi></strong>:{:else}the guest:{/if}
+    {#if name}<strong translate="no"><bdi>{name}</bdi></strong>:{:else if isGuest()}the guest:{:else}you:{/if}
     {sandboxes}, lesson progress, programs, exam results, imported lessons, command history and settings. Only a backup
     can bring them back.
   </p>

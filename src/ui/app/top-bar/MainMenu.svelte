@@ -6,7 +6,6 @@
   import Menu, { type MenuItem } from '../../common/Menu.svelte';
   import { useFeatures } from '../../state/features.ts';
   import type { Theme } from '../../state/layout.svelte.ts';
-  import { learner } from '../../state/learner.svelte.ts';
 
   let { onhelp, onlearn }: { onhelp: () => void; onlearn: () => void } = $props();
   const { connection, dialogs, faults, layout, lists } = useFeatures();
@@ -32,7 +31,7 @@
       action: () => (dialogs.backupOpen = true),
     },
     { label: 'Restore a backup…', action: () => (dialogs.restore = {}) },
-    ...(learner.isKnown ? [{ label: 'Erase my data…', action: () => (dialogs.learner = 'erase') }] : []),
+    { label: 'Erase my data…', action: () => (dialogs.learner = 'erase') },
     {
       label: 'Add-ons',
       note: uiAddons.map(({ title }) => title).join(', '),
