@@ -129,7 +129,7 @@ test('each learner has their own row and work, a guest leaves nothing, and erasi
 test('the page says that erasing is blocked, and continues when it has finished', async ({ context, page }) => {
   await withoutLinux(context);
   await page.goto('/');
-  await ok(page, 'get nodes');
+  await ok(page, 'create configmap erased');
   const holder = await context.newPage();
   await holder.goto('/icon.svg');
   await holder.evaluate(() => void Object.assign(window, { held: indexedDB.open('drydock/drydock/etcd-1') }));
@@ -139,9 +139,13 @@ test('the page says that erasing is blocked, and continues when it has finished'
   await button(page, 'Erase everything').click();
   await expect(page.getByRole('heading', { name: 'Some data is not erased yet' })).toBeFocused();
   expect(await seriousProblems(page)).toEqual([]);
-  const erasedDatabases = async () => (await databases(page)).filter((name) => /first|\/drydock\//.test(name));
-  expect(await erasedDatabases()).toEqual(['drydock-learners/first', 'drydock/drydock/etcd-1']);
+  const left = (await databases(page)).filter((name) => /first|\/drydock\//.test(name));
+  expect(left).toEqual(['drydock-learners/first', 'drydock/drydock/etcd-1']);
   await holder.close();
   await expect(button(page, 'Menu')).toBeVisible();
-  expect(await erasedDatabases()).toEqual([]);
+  await ok(page, 'create configmap erased');
+  // The ID is used again only after its database has been deleted.
+  expect((await databases(page)).filter((name) => name.startsWith('drydock-learners/'))).toEqual([
+    'drydock-learners/first',
+  ]);
 });

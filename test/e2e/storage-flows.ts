@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { test } from '@playwright/test';
-import type { WorkerCluster } from '../../src/cluster/browser/worker-cluster.ts';
 import { splitLessons } from '../../src/cluster/learner/imported-lesson.ts';
 import { type Fault, type StaticHost, startStaticHost } from '../support/static-host.ts';
 import { dist } from './as-release.ts';
@@ -14,6 +13,7 @@ export interface BrowserTab {
   goto(url: string): Promise<unknown>;
   evaluate<Argument, Result>(code: (argument: Argument) => Result, argument?: Argument): Promise<Awaited<Result>>;
   close(): Promise<unknown>;
+  prepareToLeave?(): Promise<unknown>;
 }
 
 /** Repeats an action until it succeeds, also across a navigation. */
@@ -32,10 +32,7 @@ const readFile = (tab: BrowserTab, name: string) => tab.evaluate((path) => windo
 async function load(tab: BrowserTab, url?: string): Promise<void> {
   const identify = () => tab.evaluate(() => ({ began: performance.timeOrigin, state: document.readyState }));
   const { began } = await identify();
-  // As the page does before its own navigations. Otherwise WebKit may lock a disk (docs/reference/differences.md).
-  await tab.evaluate(async () =>
-    ((await window.drydock?.ready) as Partial<WorkerCluster>)?.host?.disconnectDatabases(),
-  );
+  await tab.prepareToLeave?.();
   await tab.evaluate((to) => void setTimeout(() => (to ? location.replace(to) : location.reload())), url);
   await eventually(async () => {
     const now = await identify();

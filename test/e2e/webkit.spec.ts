@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { webKitDriverPath } from '../../scripts/lib/browsers.ts';
+import type { WorkerCluster } from '../../src/cluster/browser/worker-cluster.ts';
 import { patiently as expect, webManifest } from './drydock.ts';
 import { tieredTest as test } from './fixtures.ts';
 import { testStorage } from './storage-flows.ts';
@@ -17,7 +18,15 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => page?.close());
 
-testStorage(() => page.openTab());
+testStorage(async () => {
+  const tab = await page.openTab();
+  // As the page does before its own navigations. A reload without it may lock a disk (docs/reference/differences.md).
+  const disconnect = async () => {
+    const cluster = (await window.drydock?.ready) as Partial<WorkerCluster> | undefined;
+    await cluster?.host?.disconnectDatabases();
+  };
+  return { ...tab, prepareToLeave: () => tab.evaluate(disconnect) };
+});
 
 /** Repeats a script until its output matches, also across a navigation. */
 const prints = (script: string, pattern: RegExp) =>

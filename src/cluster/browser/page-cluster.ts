@@ -204,6 +204,8 @@ async function run(options: PageClusterOptions, lock: ClusterLock): Promise<Clus
   running.set(config.name, { cluster, halt, disconnectDatabases: () => cluster.host.disconnectDatabases() });
   const handOver = async () => {
     await cluster.host.disconnectDatabases();
+    // It was asked twice, or halted meanwhile.
+    if (signal.aborted) return;
     halt();
     lock.release();
     void startPageCluster(options).then(options.replace);

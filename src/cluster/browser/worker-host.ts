@@ -58,7 +58,9 @@ export class WorkerHost implements Host<SpawnWorker> {
   readonly #alive = new Map<string, Threads>();
   /** By process: resolves when its last killed worker has been terminated. */
   readonly #terminated = new Map<string, Promise<void>>();
-  readonly #closed = Promise.withResolvers<void>();
+  /** The `#disconnect` calls in progress, with the function that ends each early. */
+  readonly #disconnecting = new Map<Promise<void>, () => void>();
+  #isClosed = false;
   /** Resolves when nodes may start. */
   readonly #nodesTurn: Promise<void>;
   #releaseNodes = () => {};
@@ -171,6 +173,7 @@ export class WorkerHost implements Host<SpawnWorker> {
         const terminate = async () => {
           // The worker has the connection over which a Docker node is powered off. It leaves the network at once.
           await poweringOff?.catch(() => {});
+          // If the whole cluster is halted, `close` has been called by now.
           if (launched) await this.#disconnect(remote);
           worker.terminate();
           await predecessorEnded;
@@ -201,11 +204,14 @@ export class WorkerHost implements Host<SpawnWorker> {
   /** Call this before `close` or a navigation, if there is time to wait. */
   async disconnectDatabases(): Promise<void> {
     const users = [...this.#alive.values(), this.#fileServer];
-    await Promise.all(users.map((user) => user && this.#disconnect(user.remote)));
+    for (const user of users) if (user) void this.#disconnect(user.remote);
+    // Also those of workers that have just been killed.
+    await Promise.all(this.#disconnecting.keys());
   }
 
   close(): void {
-    this.#closed.resolve();
+    this.#isClosed = true;
+    for (const stopWaiting of this.#disconnecting.values()) stopWaiting();
     this.#fileServer?.worker.terminate();
     this.clock.close();
     this.#governor.close();
@@ -259,9 +265,15 @@ export class WorkerHost implements Host<SpawnWorker> {
     };
   }
 
-  #disconnect(remote: DatabaseUser): Promise<void> {
-    const timeout = sleep(realClock, disconnectTimeoutMs);
-    return Promise.race([remote.disconnectDatabases(), timeout, this.#closed.promise]);
+  /** Does nothing after `close`, which leaves no time for the transaction that the worker would begin. */
+  async #disconnect(remote: DatabaseUser): Promise<void> {
+    if (this.#isClosed) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#disconnecting.set(promise, resolve);
+    realClock.after(disconnectTimeoutMs, resolve);
+    void remote.disconnectDatabases().then(resolve);
+    await promise;
+    this.#disconnecting.delete(promise);
   }
 
   /** Only Docker nodes and the proxies of an external etcd get the connection. */

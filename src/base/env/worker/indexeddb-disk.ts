@@ -3,9 +3,10 @@
 
 import { deleteDB } from 'idb';
 import { allEnded } from '../../lib/async/all-ended.ts';
+import { Serial } from '../../lib/async/serial.ts';
 import type { Disk, Log } from '../disk.ts';
 import { readWholeFile, type SegmentFolder } from '../disk-segments.ts';
-import { hasDatabase } from '../indexeddb-connection.ts';
+import { databaseNames, hasDatabase } from '../indexeddb-connection.ts';
 import { waitForDiskLocks } from './disk-locks.ts';
 import { ignoreUnreadable, Reconnecting, seal, strict, unseal } from './indexeddb-database.ts';
 import { IndexedDbLog } from './indexeddb-log.ts';
@@ -41,20 +42,34 @@ export async function deleteIndexedDbDisks(prefix: string, except: readonly stri
   // A running etcd member would write its whole state to the new disk.
   await waitForDiskLocks(prefix);
   const shouldDelete = (name: string) => name.startsWith(prefix) && !except.some((each) => name.startsWith(each));
-  const databases = await indexedDB.databases();
-  const deletions = databases.flatMap(({ name }) => (name && shouldDelete(name) ? [deleteDB(name)] : []));
-  // The journals do not wait, because the browser can block a deletion for as long as it runs.
-  await allEnded([...deletions, deleteJournals(shouldDelete)]);
+  const owners = (await listJournals()).map((journal) => ownerOfJournal(journal).disk);
+  const disks = new Set([...(await databaseNames()), ...owners].filter(shouldDelete));
+  // Each disk by itself, because the browser can block a deletion for as long as it runs.
+  const deleteDisk = async (name: string) => {
+    await deleteDB(name);
+    // Afterwards, since a database without its journal is damaged.
+    if (owners.includes(name)) await deleteJournals(name);
+  };
+  await allEnded([...disks].map(deleteDisk));
 }
 
-async function deleteJournals(shouldDelete: (disk: string) => boolean): Promise<void> {
-  const journals = (await journalFolder.list().catch(() => [])).filter((name) =>
-    shouldDelete(ownerOfJournal(name).disk),
-  );
-  if (journals.length === 0) return;
-  await removeFilesInWorker(journalFolder.name, journals);
-  // Whatever the worker could not remove.
-  await removeJournals(journalFolder, shouldDelete);
+const listJournals = () => journalFolder.list().catch(() => []);
+
+/** Each removal starts a worker, so they run in turn, and one serves all the deleted disks that are waiting. */
+const removals = new Serial();
+const waitingDisks = new Set<string>();
+
+function deleteJournals(disk: string): Promise<void> {
+  waitingDisks.add(disk);
+  return removals.run(async () => {
+    const disks = new Set(waitingDisks);
+    waitingDisks.clear();
+    const journals = (await listJournals()).filter((name) => disks.has(ownerOfJournal(name).disk));
+    if (journals.length === 0) return;
+    await removeFilesInWorker(journalFolder.name, journals);
+    // Whatever the worker could not remove.
+    await removeJournals(journalFolder, (name) => disks.has(name));
+  });
 }
 
 class IndexedDbDisk implements Disk {

@@ -143,11 +143,15 @@ export async function collectLearners(): Promise<void> {
 
 /** For a tab that no stored choice leads to a learner. It asks unless the only learner has no name. */
 export async function chooseLearner(host: LearnerHost): Promise<{ learner: string; known: string[] }> {
-  const learners = await listLearners();
+  let learners = await listLearners();
   // A deletion that is blocked goes on in the background, and maintenance repeats one that fails.
   const collected = collectLearners().catch(() => {});
   const isSlow = await Promise.race([collected, sleep(realClock, collectionTimeout).then(() => true)]);
-  if (isSlow) await host.waitForErasing(collected);
+  if (isSlow) {
+    await host.waitForErasing(collected);
+    // Another tab may have added one meanwhile.
+    learners = await listLearners();
+  }
   const known = learners.map(({ id }) => id);
   const last = learnerOfNewTabs();
   if (isGuest(last) && (await countTabsOf(last)) > 0) return { learner: last, known };
