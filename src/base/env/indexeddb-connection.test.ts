@@ -23,6 +23,8 @@ test('disconnecting waits for transactions, and delays every new connection', as
   const connection = connect();
   const onWritten = vi.fn();
   void connection.use((database) => database.put('all', 1, 'key')).then(onWritten);
+  void disconnectDatabases();
+  // This call finds no connection, and must wait all the same.
   await disconnectDatabases();
   expect(onWritten).toHaveBeenCalled();
   await expect(connection.use((database) => database.count('all'))).rejects.toSatisfy(isConnectionClosedError);

@@ -23,6 +23,8 @@ export const connections = new Set<{ close(): void; drain(): Promise<void> }>();
 const disconnectDuration = 5000;
 /** Set once `disconnectDatabases` has been called. No database is opened until it has resolved. */
 let mayReconnect: Promise<void> | undefined;
+/** Resolves when every call of it so far has finished. */
+let drained: Promise<unknown> | undefined;
 
 export class Connection<Schema extends DBSchema> {
   /** False once it is known to be closed. */
@@ -85,7 +87,8 @@ export class Connection<Schema extends DBSchema> {
  */
 export async function disconnectDatabases(): Promise<void> {
   mayReconnect = new Promise((resolve) => setTimeout(resolve, disconnectDuration));
-  await Promise.allSettled([...connections].map((connection) => connection.drain()));
+  drained = Promise.allSettled([drained, ...[...connections].map((connection) => connection.drain())]);
+  await drained;
 }
 
 export const databaseNames = async (): Promise<string[]> => (await indexedDB.databases()).map(({ name = '' }) => name);

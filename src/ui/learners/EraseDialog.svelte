@@ -12,7 +12,7 @@
   const { dialogs } = useFeatures();
   const operation = new Operation();
   // Erasing removes these while the dialog is still shown.
-  const { name } = learner;
+  const { name, isKnown } = learner;
   const sandboxes = countSandboxes(listSandboxes().length);
   const isInClass = learnerSettings.get('class') !== undefined;
   let dialog: Dialog;
@@ -40,7 +40,7 @@
     can bring them back.
   </p>
   <p>
-    Other learners keep theirs. Files that you downloaded stay on this computer{isInClass
+    {isKnown ? 'Other learners keep theirs.' : ''} Files that you downloaded stay on this computer{isInClass
       ? ', and your row stays on your teacher’s board'
       : ''}.
   </p>
