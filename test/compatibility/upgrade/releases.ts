@@ -7,7 +7,7 @@ export const releases = [
   { version: '0.6', commit: 'a737a186' },
   { version: '0.6', commit: '6e5f1c1c' },
   { version: '0.7', commit: '775a5a03' },
-  { version: '0.8', commit: 'cbc48ab98' },
+  { version: '0.8', commit: '754a2b938' },
 ] as const;
 
 export type ReleasedCommit = (typeof releases)[number]['commit'];

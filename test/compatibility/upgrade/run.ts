@@ -52,7 +52,7 @@ const scenarios: Record<ReleasedCommit, Scenario> = {
     course: courseOf07,
     coursework: inLessonSandboxes(inLocalStorage),
   }),
-  cbc48ab98: {
+  '754a2b938': {
     ...withCourse({ course: courseOf07, coursework: inLessonSandboxes(inLearnerDatabase, { asksWho: true }) }),
     oldStorage: inLearnerDatabase,
   },
